@@ -37,6 +37,8 @@
 
   <build>
     <plugins>
+      <!-- Nothing to format here, but mvn spotless:apply at the root fails for a module without the plugin. -->
+      <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
         <executions>
