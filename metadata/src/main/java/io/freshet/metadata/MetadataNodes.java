@@ -189,6 +189,7 @@ public final class MetadataNodes {
                 mayVote,
                 config.controllerHost(),
                 config.controllerPort(),
+                link.ownListeners(),
                 link.bootstrapServers(),
                 config.logOverrides());
         Inputs inputs = new Inputs(

@@ -3,7 +3,9 @@ package io.freshet.metadata;
 
 import io.freshet.metadata.log.PeerSockets;
 import io.freshet.metadata.remote.CommandRouting;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.raft.NetworkChannel;
 
@@ -14,10 +16,21 @@ import org.apache.kafka.raft.NetworkChannel;
  *     quorum of one
  * @param ownedChannel carries Raft's requests, such as {@link PeerSockets#open} makes; closed with the node
  * @param routing has commands run by the leader wherever it is; without, a node that does not lead refuses them
+ * @param ownListeners where others reach this node, by the name of the listener; that of the channel may be left out
  */
-public record QuorumLink(List<String> bootstrapServers, NetworkChannel ownedChannel, Optional<CommandRouting> routing) {
+public record QuorumLink(
+        List<String> bootstrapServers,
+        NetworkChannel ownedChannel,
+        Optional<CommandRouting> routing,
+        Map<String, InetSocketAddress> ownListeners) {
     public QuorumLink {
         bootstrapServers = List.copyOf(bootstrapServers);
+        ownListeners = Map.copyOf(ownListeners);
+    }
+
+    /** With one listener. */
+    public QuorumLink(List<String> bootstrapServers, NetworkChannel ownedChannel, Optional<CommandRouting> routing) {
+        this(bootstrapServers, ownedChannel, routing, Map.of());
     }
 
     /** Without a way for commands. */

@@ -44,6 +44,7 @@ import org.apache.kafka.raft.BatchReader;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.snapshot.SnapshotReader;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -248,13 +249,18 @@ public final class QuorumNode implements MetadataNode {
      * leader writes.
      */
     public CompletableFuture<ApiMessage> answerPeer(ApiMessage request, short apiVersion) {
+        return answerPeer(request, apiVersion, null);
+    }
+
+    /** The same for a peer that asks on {@code listener}, see {@link MetadataLog#answer}. */
+    public CompletableFuture<ApiMessage> answerPeer(ApiMessage request, short apiVersion, @Nullable String listener) {
         if (request instanceof AddRaftVoterRequestData && path != CommitPath.DIRECT) {
             return CompletableFuture.completedFuture(new AddRaftVoterResponseData()
                     .setErrorCode(Errors.INVALID_REQUEST.code())
                     .setErrorMessage("This node mirrors its metadata log into the object store, which a quorum of one"
                             + " only can do; set metadata.mirror=off and restart it before adding voters"));
         }
-        return log.answer(request, apiVersion);
+        return log.answer(request, apiVersion, listener);
     }
 
     @Override

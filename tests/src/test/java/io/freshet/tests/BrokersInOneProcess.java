@@ -32,7 +32,7 @@ public final class BrokersInOneProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long MIB = 1 << 20;
 
-    private final Fleet fleet;
+    final Fleet fleet;
     private final Map<Integer, BrokerServer> running = Collections.synchronizedMap(new TreeMap<>());
     public final Admin admin;
 

@@ -15,9 +15,17 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /** Java clients with the settings that the tests share. The caller closes them. */
 final class Clients {
     private final String bootstrap;
+    private final Map<String, Object> shared = new HashMap<>();
 
     Clients(String bootstrap) {
+        this(bootstrap, Map.of());
+    }
+
+    /** @param login how they get in */
+    Clients(String bootstrap, Map<String, ?> login) {
         this.bootstrap = bootstrap;
+        shared.putAll(login);
+        shared.put("bootstrap.servers", bootstrap);
     }
 
     String bootstrap() {
@@ -25,20 +33,18 @@ final class Clients {
     }
 
     Admin admin() {
-        return Admin.create(Map.of("bootstrap.servers", bootstrap));
+        return Admin.create(shared);
     }
 
     KafkaProducer<byte[], byte[]> producer(Map<String, ?> settings) {
-        Map<String, Object> all = new HashMap<>();
-        all.put("bootstrap.servers", bootstrap);
+        Map<String, Object> all = new HashMap<>(shared);
         all.put("acks", "all");
         all.putAll(settings);
         return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     KafkaConsumer<byte[], byte[]> consumer(Map<String, ?> settings) {
-        Map<String, Object> all = new HashMap<>();
-        all.put("bootstrap.servers", bootstrap);
+        Map<String, Object> all = new HashMap<>(shared);
         all.put("auto.offset.reset", "earliest");
         all.put("enable.auto.commit", "false");
         all.putAll(settings);

@@ -29,7 +29,7 @@ import org.awaitility.Awaitility;
  * Transactional producers that never stop trying. Each transaction writes its number to all partitions and commits it as an offset;
  * one in four is aborted. At the end a transaction must be there everywhere or nowhere, as its producer was told. Used by one thread.
  */
-final class TransactionalWriters {
+final class TransactionalWriters implements AutoCloseable {
     private enum Outcome {
         COMMITTED,
         ABORTED,
@@ -77,12 +77,22 @@ final class TransactionalWriters {
                 .until(() -> writers.stream().allMatch(writer -> writer.committed.get() > before.get(writer) + 1));
     }
 
+    /** Ends the producers. */
+    @Override
+    public void close() {
+        writers.forEach(writer -> writer.isRunning = false);
+        try {
+            for (Writer writer : writers) {
+                writer.thread.join();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Ends the producers and checks what is left of their transactions. */
     void finishAndVerify() throws Exception {
-        for (Writer writer : writers) {
-            writer.isRunning = false;
-            writer.thread.join();
-        }
+        close();
         try (Admin admin = clients.admin()) {
             Awaitility.await("all transactions are over")
                     .atMost(Duration.ofSeconds(60))

@@ -25,7 +25,8 @@ import org.apache.kafka.raft.QuorumConfig;
  * @param listenerName the controllers' listener through which this node reaches them, as in the voter set
  * @param listeners controller listeners to bind; none if this node is not a controller, or its controller listener has port 0:
  *     then it is a quorum of one for good
- * @param advertisedHost where other nodes reach this controller
+ * @param advertised the same as other nodes are told
+ * @param advertisedHost where other nodes reach this controller on {@code listenerName}
  * @param advertisedPort likewise
  * @param bootstrapServers {@code host:port} of controllers to ask for the leader
  * @param firstVoters those that {@code controller.quorum.voters} names, as in files of Kafka 3; none if it is not set
@@ -36,6 +37,7 @@ public record QuorumSettings(
         boolean isController,
         String listenerName,
         List<Endpoint> listeners,
+        List<Endpoint> advertised,
         String advertisedHost,
         int advertisedPort,
         List<String> bootstrapServers,
@@ -52,6 +54,7 @@ public record QuorumSettings(
 
     public QuorumSettings {
         listeners = List.copyOf(listeners);
+        advertised = List.copyOf(advertised);
         bootstrapServers = List.copyOf(bootstrapServers);
         firstVoters = List.copyOf(firstVoters);
         logOverrides = Map.copyOf(logOverrides);
@@ -83,10 +86,7 @@ public record QuorumSettings(
         Optional<Endpoint> own = controllers.stream()
                 .filter(endpoint -> endpoint.listener().equals(names.get(0)))
                 .findFirst();
-        Optional<Endpoint> told = advertised.stream()
-                .filter(endpoint -> endpoint.listener().equals(names.get(0)))
-                .findFirst()
-                .or(() -> own);
+        Optional<Endpoint> told = own.map(bound -> told(bound, advertised));
         boolean isBound = own.isPresent() && own.get().port() != 0;
         if (isController && !isBound && !isBroker) {
             throw invalid(
@@ -98,11 +98,28 @@ public record QuorumSettings(
                 isController,
                 names.get(0),
                 isBound ? controllers : List.of(),
-                isBound ? told.map(Endpoint::host).map(QuorumSettings::routable).orElse("") : DEFAULT_HOST,
+                isBound
+                        ? controllers.stream()
+                                .map(bound -> told(bound, advertised))
+                                .toList()
+                        : List.of(),
+                isBound ? told.map(Endpoint::host).orElse("") : DEFAULT_HOST,
                 isBound ? told.map(Endpoint::port).orElse(DEFAULT_PORT) : DEFAULT_PORT,
                 servers,
                 voters,
                 overrides(kafka));
+    }
+
+    private static Endpoint told(Endpoint bound, List<Endpoint> advertised) {
+        Endpoint told = advertised.stream()
+                .filter(one -> one.listener().equals(bound.listener()))
+                .findFirst()
+                .orElse(bound);
+        return new Endpoint(
+                told.listener(),
+                told.securityProtocol(),
+                told.host() == null ? "" : routable(told.host()),
+                told.port());
     }
 
     private static Set<String> roles(KafkaSettings kafka) {

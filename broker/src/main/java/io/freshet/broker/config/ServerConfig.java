@@ -332,6 +332,14 @@ public final class ServerConfig {
                 .toList();
     }
 
+    /** Where other nodes reach each controller listener that this node binds. */
+    public List<Endpoint> advertisedControllerListeners() {
+        return quorum.advertised().stream()
+                .map(told -> new Endpoint(
+                        told.listener(), told.securityProtocol(), advertisedHost(told.host()), told.port()))
+                .toList();
+    }
+
     private boolean advertises() {
         return !kafka.originals().getOrDefault(ADVERTISED, "").toString().isBlank();
     }

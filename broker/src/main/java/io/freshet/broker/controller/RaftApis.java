@@ -36,7 +36,7 @@ public final class RaftApis {
     private void answer(KafkaRequest request) {
         Replies.whenDone(
                 request,
-                node.answerPeer(request.body().data(), request.header().apiVersion())
+                node.answerPeer(request.body().data(), request.header().apiVersion(), request.listenerName())
                         .thenApply(RaftAnswers::inMemory),
                 Function.identity());
     }

@@ -33,12 +33,14 @@ import io.freshet.metadata.mirror.MirrorSettings;
 import io.freshet.metadata.remote.CommandRouting;
 import io.freshet.metadata.remote.EnvelopeChannel;
 import io.freshet.metadata.remote.EnvelopeSettings;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -133,12 +135,9 @@ final class MetadataWiring {
     }
 
     private ControllerRegistering registering(QuorumNode node) {
-        List<Endpoint> endpoints = quorum.listeners().stream()
+        List<Endpoint> endpoints = config.advertisedControllerListeners().stream()
                 .map(listener -> new Endpoint(
-                        listener.listener(),
-                        listener.securityProtocol().name,
-                        config.advertisedControllerHost(),
-                        quorum.advertisedPort()))
+                        listener.listener(), listener.securityProtocol().name, listener.host(), listener.port()))
                 .toList();
         ControllerSpec spec = new ControllerSpec(
                 config.nodeId(), incarnation(runtime.randomness()), endpoints, FreshetVersion.SUPPORTED);
@@ -168,7 +167,11 @@ final class MetadataWiring {
         }
         NetworkChannel channel = PeerSockets.open(
                 quorum.listenerName(), controllers(), config.nodeId(), quorum.logOverrides(), runtime.clock());
-        QuorumLink link = new QuorumLink(quorum.bootstrapServers(), channel, Optional.of(commands()));
+        Map<String, InetSocketAddress> own = new HashMap<>();
+        config.advertisedControllerListeners()
+                .forEach(
+                        told -> own.put(told.listener(), InetSocketAddress.createUnresolved(told.host(), told.port())));
+        QuorumLink link = new QuorumLink(quorum.bootstrapServers(), channel, Optional.of(commands()), own);
         if (quorum.isController()) {
             return MetadataNodes.start(settings, link, mirror, runtime.clock(), runtime.randomness(), runtime.meters());
         }
@@ -199,8 +202,10 @@ final class MetadataWiring {
     private MetadataNodeConfig settings() {
         ConfigChangeValidation validation = ConfigChangeValidation.of(config.kafka());
         Map<String, Object> staticConfig = new HashMap<>();
+        Set<String> given =
+                config.kafka().originals().keySet(); // creators of topics are told which values are defaults
         config.kafka().nonInternalValues().forEach((key, value) -> {
-            if (value != null) {
+            if (value != null && given.contains(key)) {
                 staticConfig.put(key, value);
             }
         });

@@ -16,6 +16,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.SnapshotReader;
 import org.apache.kafka.snapshot.SnapshotWriter;
+import org.jspecify.annotations.Nullable;
 
 /** One replicated, ordered log of metadata records. Safe for use by many threads. */
 public interface MetadataLog extends LogHistory, AutoCloseable {
@@ -95,8 +96,10 @@ public interface MetadataLog extends LogHistory, AutoCloseable {
     /**
      * Answers a peer's Raft request (votes, fetches of log and snapshot, changes of the voter set). The answer may hold
      * slices of files: write it out at once.
+     *
+     * @param listener on which the peer asks, and is told where the leader is; null for the one that this node uses itself
      */
-    CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion);
+    CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion, @Nullable String listener);
 
     @Override
     void close();

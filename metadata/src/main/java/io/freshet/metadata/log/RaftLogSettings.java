@@ -25,6 +25,7 @@ import org.apache.kafka.raft.QuorumConfig;
  * @param isVoterCapable whether this node may vote, and flushes as a voter must; an observer only follows
  * @param controllerHost where voters reach this one; an observer has no such place
  * @param controllerPort 0 or more; a quorum of one may leave it unbound
+ * @param ownListeners further places where it is reached, by the name of the listener
  * @param bootstrapServers host:port of voters to ask first; empty means this node itself
  * @param overrides Kafka's {@code controller.quorum.*} and {@code metadata.*} keys
  */
@@ -36,6 +37,7 @@ public record RaftLogSettings(
         boolean isVoterCapable,
         String controllerHost,
         int controllerPort,
+        Map<String, InetSocketAddress> ownListeners,
         List<String> bootstrapServers,
         Map<String, String> overrides) {
     /** Smaller than Kafka's default: a start reads every segment, and whole ones only are deleted after a snapshot. */
@@ -62,6 +64,7 @@ public record RaftLogSettings(
     public RaftLogSettings {
         bootstrapServers = List.copyOf(bootstrapServers);
         overrides = Map.copyOf(overrides);
+        ownListeners = Map.copyOf(ownListeners);
     }
 
     /**
@@ -85,7 +88,10 @@ public record RaftLogSettings(
 
     /** Where this node is reached; only one that may vote is ever asked something by its peers. */
     public Endpoints ownEndpoints(ListenerName listener) {
-        return isVoterCapable ? Endpoints.fromInetSocketAddresses(Map.of(listener, ownAddress())) : Endpoints.empty();
+        Map<ListenerName, InetSocketAddress> all = new HashMap<>();
+        ownListeners.forEach((name, address) -> all.put(new ListenerName(name), address));
+        all.put(listener, ownAddress());
+        return isVoterCapable ? Endpoints.fromInetSocketAddresses(all) : Endpoints.empty();
     }
 
     /** Whom to ask first. */

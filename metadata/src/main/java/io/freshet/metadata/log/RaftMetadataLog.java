@@ -20,6 +20,7 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -37,6 +38,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.SnapshotReader;
 import org.apache.kafka.snapshot.SnapshotWriter;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -247,14 +249,18 @@ public final class RaftMetadataLog implements MetadataLog {
                 .setTopics(List.of(new DescribeQuorumRequestData.TopicData()
                         .setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME)
                         .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0)))));
-        return answer(request, ApiKeys.DESCRIBE_QUORUM.latestVersion())
+        return answer(request, ApiKeys.DESCRIBE_QUORUM.latestVersion(), null)
                 .thenApply(response -> (DescribeQuorumResponseData) response);
     }
 
     @Override
-    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion) {
+    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion, @Nullable String listener) {
         RaftRequest.Inbound inbound = new RaftRequest.Inbound(
-                channel.listenerName(), channel.newCorrelationId(), apiVersion, request, time.milliseconds());
+                listener == null ? channel.listenerName() : new ListenerName(listener),
+                channel.newCorrelationId(),
+                apiVersion,
+                request,
+                time.milliseconds());
         CompletableFuture<ApiMessage> answer =
                 client.handle(inbound).thenApply(RaftResponse::data).toCompletableFuture();
         unanswered.add(answer);

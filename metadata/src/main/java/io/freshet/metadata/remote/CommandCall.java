@@ -268,7 +268,11 @@ final class CommandCall<Q, A> {
     private Optional<Node> news(LeaderAndEpoch known, Answer.NotLeading elsewhere) {
         boolean isLater = elsewhere.epoch() > known.epoch()
                 || (elsewhere.epoch() == known.epoch() && known.leaderId().isEmpty());
-        Optional<Node> news = elsewhere.leader().filter(named -> isLater && named.id() != host.nodeId());
+        // The address in the answer is on the listener that its sender uses, which need not be the one of this node.
+        Optional<Node> news = elsewhere
+                .leader()
+                .filter(named -> isLater && named.id() != host.nodeId())
+                .map(named -> host.voter(named.id()).orElse(named));
         news.ifPresent(named -> host.named(named, elsewhere.epoch()));
         return news;
     }

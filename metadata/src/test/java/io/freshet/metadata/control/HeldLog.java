@@ -15,6 +15,7 @@ import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.SnapshotWriter;
+import org.jspecify.annotations.Nullable;
 
 /** A log whose batches are committed when the test says so. */
 final class HeldLog implements MetadataLog {
@@ -112,7 +113,7 @@ final class HeldLog implements MetadataLog {
     }
 
     @Override
-    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion) {
+    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion, @Nullable String listener) {
         throw new UnsupportedOperationException("This log has no peers");
     }
 

@@ -30,6 +30,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.SnapshotWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The quorum: the real commands and the real state machine over a log in memory, which is committed after a while, or not
@@ -221,7 +222,7 @@ final class SimQuorum implements MetadataLog {
     }
 
     @Override
-    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion) {
+    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion, @Nullable String listener) {
         throw new UnsupportedOperationException("The simulated quorum has no peers");
     }
 

@@ -51,6 +51,7 @@ public final class NodeRun {
                 node.isVoter(),
                 "127.0.0.1",
                 SimRaftChannel.FIRST_PORT + node.id(),
+                Map.of(),
                 world.voterAddresses,
                 Map.of());
         RaftMetadataLog log =

@@ -20,6 +20,7 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.SnapshotReader;
 import org.apache.kafka.snapshot.SnapshotWriter;
+import org.jspecify.annotations.Nullable;
 
 /** A log that shows each committed batch to {@code onBatch} before its listener hears of it. */
 class WatchedLog implements MetadataLog {
@@ -189,8 +190,8 @@ class WatchedLog implements MetadataLog {
     }
 
     @Override
-    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion) {
-        return real.answer(request, apiVersion);
+    public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion, @Nullable String listener) {
+        return real.answer(request, apiVersion, listener);
     }
 
     @Override
