@@ -17,6 +17,24 @@ final class ForeignClients {
 
     private ForeignClients() {}
 
+    /** A Python with recent clients; Debian's know neither transactions in kafka-python nor the SCRAM of Kafka 4. */
+    static String recentPython() {
+        Path python = Path.of("target", "python", "bin", "python").toAbsolutePath();
+        assumeTrue(
+                Files.isExecutable(python),
+                "recent Python clients are not installed: run tests/clients/install-python.sh");
+        return python.toString();
+    }
+
+    /** A script that uses kafkajs. */
+    static Path kafkajs(String script) {
+        Path project = SCRIPTS.resolve("kafkajs");
+        assumeTrue(
+                Files.isDirectory(project.resolve("node_modules")),
+                "kafkajs is not installed: run npm ci in tests/clients/kafkajs");
+        return project.resolve(script);
+    }
+
     static void assumeInstalled(String what, String... probe) throws InterruptedException {
         boolean installed;
         try {

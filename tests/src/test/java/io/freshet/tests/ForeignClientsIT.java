@@ -5,10 +5,8 @@ import static io.freshet.tests.ForeignClients.SCRIPTS;
 import static io.freshet.tests.ForeignClients.assumeInstalled;
 import static io.freshet.tests.ForeignClients.run;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,12 +65,18 @@ class ForeignClientsIT {
     }
 
     @Test
+    void transactionsOfKafkaPython() throws Exception {
+        assertThat(run(
+                        ForeignClients.recentPython(),
+                        SCRIPTS.resolve("kafka_python_transactions.py").toString(),
+                        server.bootstrap()))
+                .contains("kafka-python passed");
+    }
+
+    @Test
     void kafkajs() throws Exception {
-        Path project = SCRIPTS.resolve("kafkajs");
-        assumeTrue(
-                Files.isDirectory(project.resolve("node_modules")),
-                "kafkajs is not installed: run npm ci in tests/clients/kafkajs");
-        assertThat(run("node", project.resolve("check.js").toString(), server.bootstrap()))
+
+        assertThat(run("node", ForeignClients.kafkajs("check.js").toString(), server.bootstrap()))
                 .contains("kafkajs passed");
     }
 }

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.broker.server.WalDevices;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -41,7 +42,7 @@ class KerberosIT {
         values.put("listener.name.kerberos.gssapi.sasl.jaas.config", login("kafka/localhost"));
         values.put("sasl.kerberos.service.name", "kafka");
         values.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
-        values.put("super.users", "User:ANONYMOUS;User:alice");
+        values.put("super.users", "User:ANONYMOUS;User:alice;User:erin");
         server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), values);
     }
 
@@ -122,5 +123,31 @@ class KerberosIT {
                         "sasl.kerberos.principal=dave"));
         assertThat(listed.code()).as(listed.errors()).isZero();
         assertThat(listed.output()).contains("1 brokers:");
+    }
+
+    @Test
+    void kafkaPython() throws Exception {
+        Map<String, String> environment = new HashMap<>(realm.environment());
+        environment.put("KRB5_CLIENT_KTNAME", realm.newKey("erin").toString());
+        environment.put("KRB5CCNAME", "MEMORY:erin");
+        String logins = new ObjectMapper()
+                .writeValueAsString(List.of(Map.of(
+                        "name",
+                        "erin",
+                        "address",
+                        server.bootstrap().split(",")[1],
+                        "protocol",
+                        "SASL_PLAINTEXT",
+                        "mechanism",
+                        "GSSAPI")));
+        Command written = Command.exec(
+                60,
+                environment,
+                List.of(
+                        ForeignClients.recentPython(),
+                        ForeignClients.SCRIPTS.resolve("logins.py").toString(),
+                        "kafka-python",
+                        logins));
+        assertThat(written.output()).as(written.errors()).contains("erin: written");
     }
 }

@@ -5,10 +5,8 @@ import static io.freshet.tests.ForeignClients.SCRIPTS;
 import static io.freshet.tests.ForeignClients.assumeInstalled;
 import static io.freshet.tests.ForeignClients.run;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.freshet.broker.server.WalDevices;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -83,11 +81,8 @@ class SecuredForeignClientsIT {
 
     @Test
     void kafkajs() throws Exception {
-        Path project = SCRIPTS.resolve("kafkajs");
-        assumeTrue(
-                Files.isDirectory(project.resolve("node_modules")),
-                "kafkajs is not installed: run npm ci in tests/clients/kafkajs");
-        assertPasses("kafkajs passed", "node", project.resolve("secured.js"));
+
+        assertPasses("kafkajs passed", "node", ForeignClients.kafkajs("secured.js"));
     }
 
     private static void assertPasses(String word, String interpreter, Path script) throws Exception {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.protocol.net;
 
+import static java.util.Objects.requireNonNull;
+
 import io.freshet.common.runtime.Clock;
 import io.freshet.protocol.RequestTimes;
 import io.freshet.protocol.RequestTimes.Phase;
@@ -10,7 +12,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +36,7 @@ final class NetworkMetrics {
     private final Map<ApiKeys, Timer> requests = new ConcurrentHashMap<>();
     private final Map<ApiKeys, TimeCounts[]> times = new ConcurrentHashMap<>();
     private final Map<String, Counter> errors = new ConcurrentHashMap<>();
+    private final Map<LoginOutcome, Counter> logins = new EnumMap<>(LoginOutcome.class);
     private final Counter bytesIn;
     private final Counter bytesOut;
     private final Timer produces;
@@ -40,6 +45,14 @@ final class NetworkMetrics {
     NetworkMetrics(MeterRegistry meters, ConnectionCounts connections, RequestMemory memory, Clock clock) {
         this.meters = meters;
         this.clock = clock;
+        for (LoginOutcome outcome : LoginOutcome.values()) {
+            logins.put(
+                    outcome,
+                    Counter.builder("freshet.network.logins")
+                            .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
+                            .description("Logins by SASL")
+                            .register(meters));
+        }
         this.bytesIn = Counter.builder("freshet.network.bytes.in")
                 .baseUnit("bytes")
                 .description("Request bytes received, with length prefixes")
@@ -158,5 +171,9 @@ final class NetworkMetrics {
                                 .description("Refused or broken connections and failed requests")
                                 .register(meters))
                 .increment();
+    }
+
+    void login(LoginOutcome outcome) {
+        requireNonNull(logins.get(outcome)).increment();
     }
 }

@@ -81,6 +81,9 @@ final class SaslLogin {
     boolean takes(PendingRequest request, KafkaConnection connection) {
         String objection = objection(request.header().apiKey());
         if (objection != null) {
+            if (identity != null) {
+                parts.metrics().login(LoginOutcome.EXPIRED);
+            }
             request.disconnect(objection);
             return true;
         }
@@ -157,6 +160,7 @@ final class SaslLogin {
     }
 
     private void accept(Identity known) {
+        parts.metrics().login(identity == null ? LoginOutcome.ACCEPTED : LoginOutcome.RENEWED);
         identity = known;
         endNanos = parts.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(known.lifetimeMs());
         parser.expectTokens(false);
@@ -202,6 +206,7 @@ final class SaslLogin {
     private void fail(PendingRequest request, KafkaConnection connection, AbstractResponse response, String why) {
         isBusy = true;
         parts.metrics().error("login");
+        parts.metrics().login(identity == null ? LoginOutcome.REFUSED : LoginOutcome.RENEWAL_REFUSED);
         parts.log()
                 .warn("Login from " + request.clientAddress() + " on listener " + request.listenerName() + " refused: "
                         + why);
