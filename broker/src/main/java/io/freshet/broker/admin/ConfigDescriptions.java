@@ -86,8 +86,18 @@ final class ConfigDescriptions {
         Optional<ConfigDef.Type> type = GroupConfig.configType(name);
         List<DescribeConfigsSynonym> synonyms = GroupConfig.brokerSynonym(name)
                 .map(brokerName -> brokerSynonyms(brokerName, isSensitive(type)))
-                .orElseGet(ArrayList::new);
+                .orElseGet(() -> groupDefault(name, type));
         return own(config, own, ConfigSource.GROUP_CONFIG, new Entry(name, value, type), synonyms);
+    }
+
+    /** Of a setting that only groups have. */
+    private static List<DescribeConfigsSynonym> groupDefault(String name, Optional<ConfigDef.Type> type) {
+        List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
+        Object value = GroupConfig.CONFIG_DEF.defaultValues().get(name);
+        if (value != null) {
+            synonyms.add(synonym(name, new Entry(name, value, type).shown(), ConfigSource.DEFAULT_CONFIG));
+        }
+        return synonyms;
     }
 
     DescribeConfigsResourceResult clientMetrics(

@@ -185,17 +185,17 @@ final class DescribeConfigsHandler implements RequestHandler {
         if (group.isEmpty()) {
             throw new InvalidRequestException("Group name must not be empty");
         }
-        GroupConfig config = GroupConfig.fromProps(groupDefaults(), own);
+        GroupConfig config = GroupConfig.fromProps(groupDefaults(descriptions.effectiveBrokerValues()), own);
         return ConfigHelperUtils.createResponseConfig(
                 resource, config, (name, value) -> descriptions.group(config, own, name, value));
     }
 
     /** What a group has by default: the broker's configuration of the same meaning. */
-    private Map<String, Object> groupDefaults() {
+    private static Map<String, Object> groupDefaults(Map<String, ?> brokerValues) {
         Map<String, Object> defaults = new HashMap<>();
         for (String name : GroupConfig.configNames()) {
             GroupConfig.brokerSynonym(name)
-                    .map(brokerName -> broker.values().values().get(brokerName))
+                    .map(brokerValues::get)
                     .map(value -> asGroupDefault(name, value))
                     .ifPresent(value -> defaults.put(name, value));
         }

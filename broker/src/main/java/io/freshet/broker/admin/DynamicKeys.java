@@ -29,15 +29,20 @@ final class DynamicKeys {
             "Has no effect: all data lives in the object store, there is no second tier to copy to.";
     private static final String ONE_CLEANER = "Has no effect: one thread compacts keys, with buffers of its own.";
     private static final String READ_AT_START = "Has no effect before a restart: set it in the broker's file.";
-    private static final String NOT_SERVED = "Has no effect: this version does not have what it sets.";
 
     private static final Map<String, String> WITHOUT_EFFECT = withoutEffect();
 
     /** Configurations of Kafka that are read anew at each use, see {@link LiveBrokerConfig}. */
     static final Set<String> LIVE = Set.of(
+            "errors.deadletterqueue.auto.create.topics.enable",
+            "errors.deadletterqueue.topic.name.prefix",
             "group.consumer.assignment.interval.ms",
             "group.consumer.assignor.offload.enable",
             "group.coordinator.cached.buffer.max.bytes",
+            "group.share.assignment.interval.ms",
+            "group.share.assignor.offload.enable",
+            "group.streams.assignment.interval.ms",
+            "group.streams.assignor.offload.enable",
             "log.cleaner.backoff.ms",
             "log.cleaner.dedupe.buffer.size",
             "log.cleaner.io.buffer.load.factor",
@@ -46,6 +51,7 @@ final class DynamicKeys {
             "max.connections",
             "max.connections.per.ip",
             "producer.id.expiration.ms",
+            "share.coordinator.cached.buffer.max.bytes",
             "transaction.partition.verification.enable");
 
     private static final Set<String> ACCEPTED = accepted();
@@ -60,11 +66,6 @@ final class DynamicKeys {
         for (String name : DynamicBrokerConfig.ALL_DYNAMIC_CONFIGS) {
             if (name.startsWith("remote.") || name.equals("follower.fetch.last.tiered.offset.enable")) {
                 reasons.put(name, NO_TIERS);
-            } else if (name.startsWith("group.share.")
-                    || name.startsWith("group.streams.")
-                    || name.startsWith("share.coordinator.")
-                    || name.startsWith("errors.deadletterqueue.")) {
-                reasons.put(name, NOT_SERVED);
             }
         }
         QuotaConfig.brokerQuotaConfigs().names().forEach(name -> reasons.put(name, NO_COPIES));

@@ -29,7 +29,8 @@ final class ConfigReference {
             |---|---|
             | second and further entries of `log.dirs` | records live in the object store; the first folder holds what is local |
             | `remote.*`; a topic's `remote.storage.enable`, `local.retention.*` | all records live in the object store anyway |
-            | `metric.reporters`, `client.quota.callback.class` | no plug-ins are loaded |
+            | `controlled.shutdown.enable` | `controlled.shutdown.timeout.ms=0` stops a broker without moving its partitions |
+            | `metric.reporters`, `client.quota.callback.class`, `create.topic.policy.class.name`, `alter.config.policy.class.name` | no plug-ins are loaded |
             """;
 
     private ConfigReference() {}

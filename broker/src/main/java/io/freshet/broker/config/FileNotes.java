@@ -4,12 +4,19 @@ package io.freshet.broker.config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 
 /** What a user should know of settings that Kafka obeys and this server takes without obeying them. */
 final class FileNotes {
     private static final Map<String, String> UNSERVED = Map.of(
-            "client.quota.callback.class", "no plug-ins are loaded",
-            "metric.reporters", "no plug-ins are loaded; metrics are at http.listener under /metrics");
+            "create.topic.policy.class.name",
+            "no plug-ins are loaded; ACLs say who may create which topics",
+            "alter.config.policy.class.name",
+            "no plug-ins are loaded; ACLs say who may change which settings",
+            "client.quota.callback.class",
+            "no plug-ins are loaded",
+            "metric.reporters",
+            "no plug-ins are loaded; metrics are at http.listener under /metrics");
 
     private FileNotes() {}
 
@@ -27,6 +34,14 @@ final class FileNotes {
                     .forEach(
                             key -> notes.add(key + " has no effect without authorizer.class.name: every client that can"
                                     + " connect may do everything"));
+        }
+        if (!kafka.keepsShareState()) {
+            notes.add(ShareGroupConfig.SHARE_GROUP_PERSISTER_CLASS_NAME_CONFIG
+                    + " is empty: share groups forget what was acknowledged whenever a partition moves; leave it out");
+        }
+        if (values.getOrDefault("controlled.shutdown.enable", "").equalsIgnoreCase("false")) {
+            notes.add(
+                    "controlled.shutdown.enable has no effect: set controlled.shutdown.timeout.ms=0 to stop without moving partitions");
         }
         List<String> folders = kafka.logDirs();
         if (folders.size() > 1) {

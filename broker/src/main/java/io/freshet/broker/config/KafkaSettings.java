@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 import org.apache.kafka.raft.KRaftConfigs;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 
@@ -46,5 +47,11 @@ public final class KafkaSettings extends AbstractKafkaConfig {
 
     KafkaSettings(Map<String, String> values) {
         super(DEFINITION, AbstractKafkaConfig.populateSynonyms(values), Map.of(), false);
+    }
+
+    /** Whether share groups keep their state; as on Kafka, an empty name for the persister's class turns that off. */
+    public boolean keepsShareState() {
+        return !getString(ShareGroupConfig.SHARE_GROUP_PERSISTER_CLASS_NAME_CONFIG)
+                .isEmpty();
     }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -145,7 +146,11 @@ public final class LogPartitionWriter implements PartitionWriter {
 
         @Override
         public void onHighWatermark(PartitionLog log, long highWatermark) {
-            listener.onHighWatermarkUpdated(partition, highWatermark);
+            try {
+                listener.onHighWatermarkUpdated(partition, highWatermark);
+            } catch (NotCoordinatorException closed) {
+                // The broker stops, and its coordinator has gone before the log: nobody waits for these records.
+            }
         }
 
         @Override

@@ -28,6 +28,8 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.FetchContext;
 import org.apache.kafka.server.FetchManager;
 import org.slf4j.Logger;
@@ -89,7 +91,11 @@ public final class FetchHandler implements RequestHandler {
                     IsolationLevels.isReadCommitted(body.data().isolationLevel());
             context.foreachPartition(
                     (id, data) -> wanted.add(new PartitionFetch(partitions, id, data, isReadCommitted)));
-            Predicate<String> isReadable = rights.topics(request, AclOperation.READ);
+            // There are no followers, but who claims to be one needs a broker's right, as on Kafka.
+            Predicate<String> isReadable = body.isFromFollower()
+                    ? topic -> rights.allows(
+                            request, AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+                    : rights.topics(request, AclOperation.READ);
             wanted.forEach(partition -> partition.open(isReadable));
         } catch (RuntimeException e) {
             Replies.fail(request, e);

@@ -54,6 +54,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -370,6 +371,11 @@ public final class BrokerServer implements NodeServer {
     /** Milliseconds from the call of {@link #start} until clients were served. */
     public long startMs() {
         return startMs;
+    }
+
+    @Override
+    public MetadataImage image() {
+        return wired.metadata.image();
     }
 
     @Override

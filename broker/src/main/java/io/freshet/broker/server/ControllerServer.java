@@ -19,6 +19,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.image.MetadataImage;
 
 /**
  * A node that votes, or may be given a vote, and serves no clients: the metadata log and the controller listener, no storage.
@@ -80,6 +81,11 @@ public final class ControllerServer implements NodeServer {
     /** This node's part of the quorum. */
     QuorumNode node() {
         return node;
+    }
+
+    @Override
+    public MetadataImage image() {
+        return node.image();
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.freshet.broker.server;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.FreshetException;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.image.MetadataImage;
 
 /** A started node, whatever its roles. */
 public interface NodeServer extends AutoCloseable {
@@ -15,6 +16,9 @@ public interface NodeServer extends AutoCloseable {
     static NodeServer start(ServerConfig config) {
         return config.quorum().isBroker() ? BrokerServer.start(config) : ControllerServer.start(config);
     }
+
+    /** Topics, brokers, users and rights as this node knows them now. */
+    MetadataImage image();
 
     /** One line for logs. */
     String describe();

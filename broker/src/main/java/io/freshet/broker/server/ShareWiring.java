@@ -29,6 +29,8 @@ import org.apache.kafka.metadata.KRaftMetadataCache;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager;
 import org.apache.kafka.server.share.persister.DefaultStatePersister;
+import org.apache.kafka.server.share.persister.NoOpStatePersister;
+import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.NetworkPartitionMetadataClient;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
@@ -73,12 +75,13 @@ final class ShareWiring {
         opened.add("threads of share groups", () -> Threads.stop(executor, STOP_TIMEOUT));
         this.timer = opened.add("timer of share groups", new OnDemand<>(this::newTimer, ShareWiring::close));
         this.coordination = opened.add("share coordinator", ShareCoordination.start(parts));
-        this.persister = opened.add(
-                "state of share groups",
-                new StatePersister(
-                        () -> DefaultStatePersister.instance(
-                                client("share-state"), coordinators(), parts.time(), timer.get()),
-                        executor));
+        this.persister = opened.add("state of share groups", new StatePersister(this::newPersister, executor));
+    }
+
+    private Persister newPersister() {
+        return config.kafka().keepsShareState()
+                ? DefaultStatePersister.instance(client("share-state"), coordinators(), parts.time(), timer.get())
+                : new NoOpStatePersister();
     }
 
     private Timer newTimer() {

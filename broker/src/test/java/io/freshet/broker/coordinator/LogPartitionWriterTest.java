@@ -18,6 +18,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -100,5 +101,17 @@ class LogPartitionWriterTest {
         writer.registerListener(PARTITION, (partition, offset) -> {});
         log.fail();
         assertThat(failed).containsExactly(log);
+    }
+
+    @Test
+    void aCoordinatorThatHasClosedKeepsNoOtherFromHearing() {
+        open();
+        List<Long> heard = new CopyOnWriteArrayList<>();
+        writer.registerListener(PARTITION, (partition, offset) -> {
+            throw new NotCoordinatorException("closed");
+        });
+        writer.registerListener(PARTITION, (partition, offset) -> heard.add(offset));
+        writer.append(PARTITION, VerificationGuard.SENTINEL, records("a"), (short) 0);
+        await().atMost(Duration.ofSeconds(20)).until(() -> heard.equals(List.of(1L)));
     }
 }

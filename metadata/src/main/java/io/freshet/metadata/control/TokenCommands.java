@@ -87,7 +87,12 @@ final class TokenCommands {
 
     Decision<ExpireDelegationTokenResponseData> expire(
             Speculation state, Asked<ExpireDelegationTokenRequestData> asked) {
-        TokenRules rules = rulesFor(state, asked.tokenId(), asked.request().hmac());
+        DelegationTokenData known = state.image().delegationTokens().tokens().get(asked.tokenId());
+        // One that is over is listed no more, and is not found here either, though it may not be removed yet.
+        boolean isOver = known != null && known.tokenInformation().expiryTimestamp() < clock.wallMs();
+        TokenRules rules = isOver
+                ? rules()
+                : rulesFor(state, asked.tokenId(), asked.request().hmac());
         Answered<ExpireDelegationTokenResponseData> ended =
                 rules.expire(asked.requester(), asked.request(), version(state));
         return Decision.of(ended.records(), ended.answer());
