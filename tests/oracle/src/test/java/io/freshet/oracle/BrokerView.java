@@ -1,158 +1,109 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.oracle;
 
-import static org.mockito.Mockito.mock;
+import static org.awaitility.Awaitility.await;
 
-import java.lang.reflect.Method;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Properties;
-import java.util.concurrent.ExecutionException;
 import kafka.network.SocketServer;
 import kafka.server.BrokerServer;
+import kafka.server.KafkaApis;
 import kafka.server.KafkaBroker;
 import kafka.server.KafkaConfig;
 import kafka.server.SharedServer;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.apache.kafka.image.loader.MetadataLoader;
+import org.apache.kafka.metadata.BrokerState;
+import org.apache.kafka.metadata.DelegationTokenData;
 import org.apache.kafka.metadata.KRaftMetadataCache;
-import org.apache.kafka.metadata.LeaderAndIsr;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.security.CredentialProvider;
+import org.apache.kafka.server.common.KRaftVersion;
 
-/**
- * The few things that tests ask the broker object of, answered from outside: its configuration, its port, and what the metadata say.
- * Everything else fails, and names what the test wanted.
- */
+/** What tests ask a broker object: its configuration and ports, and what its metadata say. */
 final class BrokerView {
     private BrokerView() {}
 
-    static KafkaBroker of(int id, String address, ServerCluster cluster) {
-        return fake(BrokerServer.class, (name, arguments) -> switch (name) {
-            case "config" -> config(id, address, cluster);
-            case "boundPort" -> port(address);
+    static KafkaBroker of(KafkaConfig config, RemoteCluster cluster) {
+        int id = config.nodeId();
+        return Views.of(BrokerServer.class, (method, call) -> switch (method) {
+            case "config" -> config;
+            case "boundPort" -> cluster.port(id, call.getArgument(0));
             case "clusterId" -> cluster.clusterId();
             case "isShutdown" -> !cluster.runs(id);
+            case "brokerState" -> cluster.runs(id) ? BrokerState.RUNNING : BrokerState.NOT_RUNNING;
             case "awaitShutdown" -> true;
             case "shutdown" -> {
-                cluster.shutdownBroker(id);
+                cluster.stop(id);
                 yield true;
             }
             case "startup" -> {
-                cluster.startBroker(id);
+                cluster.start(id);
                 yield true;
             }
-            case "replicaManager" -> ReplicaView.of(id, cluster);
-            case "metadataCache" -> metadata(cluster);
+            case "replicaManager" -> ReplicaView.of(config, cluster);
+            case "metadataCache" -> metadata(id, cluster);
             case "groupCoordinator" -> groups();
-            case "socketServer" -> socket(address);
-            case "sharedServer" -> mock(SharedServer.class);
+            case "socketServer" -> socket(id, cluster);
+            case "sharedServer" -> progress(id, cluster);
+            case "authorizerPlugin" -> AuthorizerView.of(id, cluster);
+            case "dataPlaneRequestProcessor" ->
+                Views.of(KafkaApis.class, "authorizerPlugin", asked -> AuthorizerView.of(id, cluster));
+            case "credentialProvider" -> users(id, cluster);
+            case "tokenCache" -> tokens(id, cluster);
+            case "metrics" -> LoginCounts.of(id, cluster).asMetrics();
             default -> null;
         });
     }
 
-    private static SocketServer socket(String address) {
-        return fake(SocketServer.class, (name, arguments) -> "boundPort".equals(name) ? port(address) : null);
-    }
-
-    static int port(String address) {
-        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-    }
-
-    private static KafkaConfig config(int id, String address, ServerCluster cluster) {
-        Map<String, String> settings = new HashMap<>(cluster.settingsOf(id));
-        settings.put("node.id", Integer.toString(id));
-        settings.put("process.roles", "broker");
-        settings.put("listeners", "PLAINTEXT://" + address);
-        settings.put("controller.listener.names", "CONTROLLER");
-        settings.put("controller.quorum.bootstrap.servers", address);
-        return KafkaConfig.fromProps(properties(settings));
-    }
-
-    private static Properties properties(Map<String, String> settings) {
-        Properties properties = new Properties();
-        properties.putAll(settings);
-        return properties;
+    static SocketServer socket(int id, RemoteCluster cluster) {
+        return Views.of(SocketServer.class, "boundPort", call -> cluster.port(id, call.getArgument(0)));
     }
 
     private static GroupCoordinator groups() {
-        return fake(
+        return Views.of(
                 GroupCoordinator.class,
-                (name, arguments) -> "groupMetadataTopicConfigs".equals(name)
-                        ? properties(Map.of("cleanup.policy", "compact"))
-                        : null);
+                "groupMetadataTopicConfigs",
+                call -> Utils.mkProperties(Map.of("cleanup.policy", "compact")));
     }
 
-    private static KRaftMetadataCache metadata(ServerCluster cluster) {
-        return fake(KRaftMetadataCache.class, (name, arguments) -> switch (name) {
-            case "getAliveBrokerNodes" -> nodes(cluster);
-            case "contains" -> topic(cluster, (String) arguments[0]).isPresent();
-            case "numPartitions" ->
-                topic(cluster, (String) arguments[0])
-                        .map(found -> found.partitions().size());
-            case "getLeaderAndIsr" ->
-                topic(cluster, (String) arguments[0])
-                        .flatMap(found -> found.partitions().stream()
-                                .filter(partition -> partition.partition() == (int) arguments[1])
-                                .findFirst())
-                        .filter(partition -> partition.leader() != null)
-                        .map(BrokerView::leader);
-            default -> null;
+    /** Kafka's own cache, filled anew for each question. */
+    static KRaftMetadataCache metadata(int id, RemoteCluster cluster) {
+        return Views.of(KRaftMetadataCache.class, (method, call) -> {
+            KRaftMetadataCache cache = new KRaftMetadataCache(id, () -> KRaftVersion.LATEST_PRODUCTION);
+            cache.setImage(cluster.image(id));
+            return call.getMethod().invoke(cache, call.getRawArguments());
         });
     }
 
-    private static List<Node> nodes(ServerCluster cluster) {
-        try (Admin admin = cluster.admin()) {
-            return List.copyOf(admin.describeCluster().nodes().get());
-        } catch (ExecutionException | InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+    private static SharedServer progress(int id, RemoteCluster cluster) {
+        MetadataLoader loader = Views.of(
+                MetadataLoader.class,
+                "lastAppliedOffset",
+                call -> cluster.image(id).offset());
+        return Views.of(SharedServer.class, "loader", call -> loader);
     }
 
-    /** Who leads a partition; empty if nobody does. */
-    static Optional<Integer> leader(ServerCluster cluster, TopicPartition id) {
-        return topic(cluster, id.topic())
-                .map(found -> found.partitions().get(id.partition()).leader())
-                .map(Node::id);
+    private static DelegationTokenCache tokens(int id, RemoteCluster cluster) {
+        return Views.of(
+                DelegationTokenCache.class,
+                "tokens",
+                call -> cluster.image(id).delegationTokens().tokens().values().stream()
+                        .map(DelegationTokenData::tokenInformation)
+                        .toList());
     }
 
-    private static LeaderAndIsr leader(TopicPartitionInfo partition) {
-        return new LeaderAndIsr(
-                partition.leader().id(),
-                partition.isr().stream().map(node -> node.id()).toList());
-    }
-
-    private static Optional<TopicDescription> topic(ServerCluster cluster, String topic) {
-        try (Admin admin = cluster.admin()) {
-            return ServerCluster.describe(admin, topic);
-        } catch (ExecutionException | InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    /** What a method returns, by its name; anything if it returns nothing, null if it cannot be said or done from outside. */
-    private interface Answers {
-        @Nullable
-        Object of(String method, Object[] arguments);
-    }
-
-    static UnsupportedOperationException unseen(Class<?> type, Method method) {
-        return new UnsupportedOperationException(
-                "The test looks into the server's process: " + type.getSimpleName() + "." + method.getName());
-    }
-
-    private static <T> T fake(Class<T> type, Answers answers) {
-        return mock(type, call -> {
-            Object answer = answers.of(call.getMethod().getName(), call.getArguments());
-            if (answer == null) {
-                throw unseen(type, call.getMethod());
-            }
-            return call.getMethod().getReturnType() == void.class ? null : answer;
-        });
+    /** Tests wait for a user in this very object, so it is made when the broker has all that the controller has. */
+    private static CredentialProvider users(int id, RemoteCluster cluster) {
+        long offset = cluster.image(RemoteCluster.CONTROLLER_ID).offset();
+        await().until(() -> cluster.image(id).offset() >= offset);
+        CredentialProvider users = new CredentialProvider(ScramMechanism.mechanismNames(), tokens(id, cluster));
+        cluster.image(id)
+                .scram()
+                .mechanisms()
+                .forEach((mechanism, known) -> known.forEach(
+                        (name, credential) -> users.updateCredential(mechanism, name, credential.toCredential())));
+        return users;
     }
 }

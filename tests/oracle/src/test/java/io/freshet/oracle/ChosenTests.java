@@ -4,6 +4,7 @@ package io.freshet.oracle;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.List;
+import kafka.server.QuorumTestHarness;
 import org.apache.kafka.common.test.api.ClusterTemplate;
 import org.apache.kafka.common.test.api.ClusterTest;
 import org.apache.kafka.common.test.api.ClusterTests;
@@ -13,11 +14,10 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 
 /**
- * Leaves out what is excluded, and the other tests of Kafka's test jars: units, and tests that start Kafka's own brokers. Of the
- * latter {@code TransactionsTest} alone finds a harness of ours.
+ * Leaves out what is excluded, and the other tests of Kafka's test jars: units, and tests that start Kafka's own brokers. Those
+ * that get them from {@link QuorumTestHarness} find ours.
  */
 public final class ChosenTests implements PostDiscoveryFilter {
-    private static final String ON_OUR_HARNESS = "kafka.api.TransactionsTest";
 
     private static final List<Class<? extends Annotation>> KINDS =
             List.of(ClusterTest.class, ClusterTests.class, ClusterTemplate.class);
@@ -36,6 +36,6 @@ public final class ChosenTests implements PostDiscoveryFilter {
         if (KINDS.stream().anyMatch(method::isAnnotationPresent)) {
             return !isExcluded || ExcludedTests.areTried();
         }
-        return !isExcluded && type.getName().equals(ON_OUR_HARNESS);
+        return !isExcluded && QuorumTestHarness.class.isAssignableFrom(type);
     }
 }

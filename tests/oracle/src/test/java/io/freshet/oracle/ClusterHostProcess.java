@@ -12,8 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,9 @@ final class ClusterHostProcess {
         try {
             String classPath = TESTS.resolve("classes")
                     + File.pathSeparator
-                    + Files.readString(TESTS.resolve("host.classpath")).trim();
+                    + Files.readString(TESTS.resolve("host.classpath")).trim()
+                    + File.pathSeparator
+                    + testPlugins();
             command.addAll(List.of("-cp", classPath, "io.freshet.tests.host.ClusterHost"));
             Process process =
                     new ProcessBuilder(command).redirectError(log.toFile()).start();
@@ -51,8 +53,15 @@ final class ClusterHostProcess {
         }
     }
 
-    /** Sends a request and returns the addresses of the cluster's running nodes by id. */
-    synchronized Map<Integer, String> ask(String... request) {
+    /** Tests bring classes of their own for the server, such as principal builders. They stand behind all of the server's. */
+    private static String testPlugins() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(jar -> jar.matches(".*(kafka_2.13-.*-test|integration-tests-.*|scala-library-.*)[.]jar"))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** Sends a request and returns the answer. */
+    synchronized String ask(String... request) {
         requests.println(String.join(" ", request));
         @Nullable String answer;
         try {
@@ -63,13 +72,6 @@ final class ClusterHostProcess {
         if (answer == null || !answer.startsWith("ok")) {
             throw new IllegalStateException(String.join(" ", request) + ": " + answer + "; see " + log);
         }
-        Map<Integer, String> nodes = new TreeMap<>();
-        for (String node : answer.substring(2).trim().split(" ")) {
-            if (!node.isEmpty()) {
-                int equals = node.indexOf('=');
-                nodes.put(Integer.parseInt(node.substring(0, equals)), node.substring(equals + 1));
-            }
-        }
-        return nodes;
+        return answer.substring("ok".length()).trim();
     }
 }

@@ -9,11 +9,14 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * One cluster for each set of server properties that tests ask for. It is emptied between two tests; if that fails, or needs a
- * login, or too many brokers run, the cluster is closed, and the next test gets a new one. One test runs at a time.
+ * One cluster for each set of server properties that tests ask for. It is emptied between two tests; if that fails, or needs
+ * rights, or a broker was stopped, or too many run, the cluster is closed, and
+ * the next test gets a new one. One test runs at a time.
  */
 final class ClusterPool {
     private static final int MOST_BROKERS = 8;
@@ -55,15 +58,22 @@ final class ClusterPool {
             running -= victim.getKey().brokers();
             oldest.remove();
         }
+        return open(brokers, settings);
+    }
+
+    /** A new cluster; whoever does not give it back closes it. */
+    synchronized RemoteCluster open(int brokers, Map<String, String> settings) {
         opened++;
         return new RemoteCluster(host, folder.resolve("cluster-" + opened), brokers, new TreeMap<>(settings));
     }
 
-    synchronized void giveBack(int brokers, Map<String, String> settings, RemoteCluster cluster) {
+    synchronized void giveBack(
+            int brokers, Map<String, String> settings, RemoteCluster cluster, ListenerName listener) {
         boolean isEmpty;
         try {
-            cluster.startAll();
-            isEmpty = !settings.containsKey("listener@protocol") && ClusterSweeper.empty(cluster.bootstrap());
+            isEmpty = !settings.containsKey("authorizer.class.name")
+                    && IntStream.range(0, brokers).allMatch(cluster::runs)
+                    && ClusterSweeper.empty(cluster.address(0, listener));
         } catch (RuntimeException e) {
             isEmpty = false;
         }

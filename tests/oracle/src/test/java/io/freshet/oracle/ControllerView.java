@@ -1,57 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.oracle;
 
-import static org.mockito.Mockito.mock;
+import static io.freshet.oracle.RemoteCluster.CONTROLLER_ID;
 
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import kafka.raft.KafkaRaftManager;
 import kafka.server.ControllerServer;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.TopicListing;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.controller.Controller;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.raft.LogOffsetMetadata;
 import org.apache.kafka.raft.RaftLog;
-import org.mockito.stubbing.Answer;
 
-/** What tests ask of the controller: the ids of topics, and the end of its log, behind which no broker of ours is. */
+/** What tests ask of the controller: its port, the ids of topics, ACLs, and the end of its log. */
 final class ControllerView {
     private ControllerView() {}
 
-    static ControllerServer of(ServerCluster cluster) {
-        return view(ControllerServer.class, call -> switch (call.getMethod().getName()) {
-            case "controller" -> topics(cluster);
-            case "raftManager" -> raft();
-            default -> throw BrokerView.unseen(ControllerServer.class, call.getMethod());
+    static ControllerServer of(RemoteCluster cluster) {
+        return Views.of(ControllerServer.class, (method, call) -> switch (method) {
+            case "controller" -> controller(cluster);
+            case "raftManager" -> raft(cluster);
+            case "clusterId" -> cluster.clusterId();
+            case "socketServer" -> BrokerView.socket(CONTROLLER_ID, cluster);
+            case "metadataCache" -> BrokerView.metadata(CONTROLLER_ID, cluster);
+            case "authorizerPlugin" -> AuthorizerView.of(CONTROLLER_ID, cluster);
+            default -> null;
         });
     }
 
-    private static Controller topics(ServerCluster cluster) {
-        return view(Controller.class, call -> {
-            if (call.getMethod().getName().equals("findAllTopicIds")) {
-                return CompletableFuture.completedFuture(topicIds(cluster));
-            }
-            throw BrokerView.unseen(Controller.class, call.getMethod());
+    private static Controller controller(RemoteCluster cluster) {
+        return Views.of(Controller.class, (method, call) -> switch (method) {
+            case "isActive" -> true;
+            case "findAllTopicIds" ->
+                CompletableFuture.completedFuture(cluster.image(CONTROLLER_ID).topics().topicsByName().values().stream()
+                        .collect(Collectors.toMap(TopicImage::name, TopicImage::id)));
+            default -> null;
         });
     }
 
-    private static Map<String, Uuid> topicIds(ServerCluster cluster) throws ExecutionException, InterruptedException {
-        try (Admin admin = cluster.admin()) {
-            return admin.listTopics().listings().get().stream()
-                    .collect(Collectors.toMap(TopicListing::name, TopicListing::topicId));
-        }
-    }
-
-    /** A change that was answered is known to all brokers: none is behind this end. */
-    private static KafkaRaftManager<?> raft() {
-        RaftLog log = view(RaftLog.class, call -> new LogOffsetMetadata(0));
-        return view(KafkaRaftManager.class, call -> log);
-    }
-
-    private static <T> T view(Class<T> type, Answer<Object> answers) {
-        return mock(type, answers);
+    private static KafkaRaftManager<?> raft(RemoteCluster cluster) {
+        RaftLog log = Views.of(
+                RaftLog.class,
+                "endOffset",
+                call -> new LogOffsetMetadata(cluster.image(CONTROLLER_ID).offset() + 1));
+        return Views.of(KafkaRaftManager.class, "raftLog", call -> log);
     }
 }

@@ -1,77 +1,116 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.oracle;
 
-import static java.util.Objects.requireNonNull;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.MetadataProvenance;
+import org.apache.kafka.metadata.MetadataRecordSerde;
 
-/** A running cluster of the host process. Used by one test at a time. */
+/** A running cluster of the host process. Used by one test at a time, from any of its threads. */
 final class RemoteCluster {
+    static final int CONTROLLER_ID = 3000;
+
     private final ClusterHostProcess host;
     private final Path folder;
-    private final Map<Integer, String> brokers;
-    private final String controller;
-    private final Set<Integer> stopped = new TreeSet<>();
+    private final String clusterId;
+    private final Properties settings = new Properties();
+    private final Set<Integer> running = ConcurrentHashMap.newKeySet();
 
-    RemoteCluster(ClusterHostProcess host, Path folder, int size, Map<String, String> settings) {
+    /** @param settings as {@code io.freshet.tests.host.HostedSettings} reads them */
+    RemoteCluster(ClusterHostProcess host, Path folder, int brokers, Map<String, String> settings) {
         this.host = host;
         this.folder = folder;
-        Properties properties = new Properties();
-        properties.putAll(settings);
-        try {
-            Files.createDirectories(folder);
-            try (Writer writer = Files.newBufferedWriter(folder.resolve("server.properties"), StandardCharsets.UTF_8)) {
-                properties.store(writer, null);
-            }
+        set(settings);
+        clusterId = ask("open", brokers);
+        IntStream.range(0, brokers).forEach(running::add);
+    }
+
+    /** More settings, for nodes that start from now on. */
+    void set(Map<String, String> more) {
+        settings.putAll(more);
+        try (Writer writer =
+                Files.newBufferedWriter(Files.createDirectories(folder).resolve("server.properties"))) {
+            settings.store(writer, null);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        brokers = host.ask("open", folder.toString(), Integer.toString(size));
-        controller = requireNonNull(brokers.remove(ServerCluster.CONTROLLER_ID));
     }
 
-    /** Addresses of all brokers by id, whether they run or not. */
-    Map<Integer, String> brokers() {
-        return brokers;
+    private String ask(String request, int number) {
+        return host.ask(request, folder.toString(), Integer.toString(number));
     }
 
-    String bootstrap() {
-        return String.join(",", brokers.values());
+    String clusterId() {
+        return clusterId;
     }
 
-    /** Address of the controller. */
-    String controller() {
-        return controller;
+    /** Where a node listens, or did so before it was stopped. */
+    int port(int id, ListenerName listener) {
+        return Stream.of(ask("listeners", id).split(","))
+                .filter(one -> one.startsWith(listener.value() + "://"))
+                .map(one -> Integer.valueOf(one.substring(one.lastIndexOf(':') + 1)))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("Node " + id + " has no listener " + listener.value()));
+    }
+
+    String address(int id, ListenerName listener) {
+        return "localhost:" + port(id, listener);
+    }
+
+    String controllerAddress() {
+        return address(CONTROLLER_ID, new ListenerName("CONTROLLER"));
+    }
+
+    String httpUrl(int id) {
+        return ask("http", id);
+    }
+
+    /** The metadata that a node has now. */
+    MetadataImage image(int id) {
+        String[] words = ask("image", id).split(" ");
+        MetadataDelta delta =
+                new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
+        Stream.of(words)
+                .skip(1)
+                .map(Base64.getDecoder()::decode)
+                .map(bytes ->
+                        MetadataRecordSerde.INSTANCE.read(new ByteBufferAccessor(ByteBuffer.wrap(bytes)), bytes.length))
+                .forEach(record -> delta.replay(record.message()));
+        return delta.apply(new MetadataProvenance(Long.parseLong(words[0]), 0, 0, true));
     }
 
     boolean runs(int id) {
-        return !stopped.contains(id);
+        return running.contains(id);
     }
 
+    /** Stops a broker if it runs. */
     void stop(int id) {
-        host.ask("stop", folder.toString(), Integer.toString(id));
-        stopped.add(id);
+        if (running.remove(id)) {
+            ask("stop", id);
+        }
     }
 
-    /** Starts a broker where it was. */
+    /** Starts a broker unless it runs. */
     void start(int id) {
-        host.ask("start", folder.toString(), Integer.toString(id));
-        stopped.remove(id);
-    }
-
-    /** Starts what a test has stopped. */
-    void startAll() {
-        List.copyOf(stopped).forEach(this::start);
+        if (!runs(id)) {
+            ask("start", id);
+            running.add(id);
+        }
     }
 
     void close() {

@@ -1,64 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.oracle;
 
-import static org.mockito.Mockito.mock;
-
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import kafka.cluster.Partition;
+import kafka.server.KafkaConfig;
 import kafka.server.ReplicaManager;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
-import org.mockito.stubbing.Answer;
 import scala.Option;
 
 /** What tests ask of a broker's replicas: whether it leads a partition, and where that begins. */
 final class ReplicaView {
     private ReplicaView() {}
 
-    static ReplicaManager of(int id, ServerCluster cluster) {
-        return view(ReplicaManager.class, call -> switch (call.getMethod().getName()) {
+    static ReplicaManager of(KafkaConfig broker, RemoteCluster cluster) {
+        int id = broker.nodeId();
+        String address = cluster.address(id, broker.interBrokerListenerName());
+        return Views.of(ReplicaManager.class, (method, call) -> switch (method) {
             case "onlinePartition" ->
-                BrokerView.leader(cluster, call.getArgument(0)).equals(Optional.of(id))
-                        ? Option.apply(partition(cluster, call.getArgument(0)))
+                leads(id, cluster, call.getArgument(0))
+                        ? Option.apply(partition(address, call.getArgument(0)))
                         : Option.empty();
-            case "localLog" -> Option.apply(log(cluster, call.getArgument(0)));
-            default -> throw BrokerView.unseen(ReplicaManager.class, call.getMethod());
+            case "localLog" -> log(address, call.getArgument(0));
+            default -> null;
         });
     }
 
-    private static Partition partition(ServerCluster cluster, TopicPartition id) {
-        return view(Partition.class, call -> {
-            if (call.getMethod().getName().equals("leaderLogIfLocal")) {
-                return Option.apply(log(cluster, id));
+    private static boolean leads(int broker, RemoteCluster cluster, TopicPartition id) {
+        return BrokerView.metadata(broker, cluster)
+                .getLeaderAndIsr(id.topic(), id.partition())
+                .filter(found -> found.leader() == broker)
+                .isPresent();
+    }
+
+    private static Partition partition(String address, TopicPartition id) {
+        return Views.of(Partition.class, "leaderLogIfLocal", call -> log(address, id));
+    }
+
+    private static Option<UnifiedLog> log(String address, TopicPartition id) {
+        return Option.apply(Views.of(UnifiedLog.class, "logStartOffset", call -> {
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+                return admin.listOffsets(Map.of(id, OffsetSpec.earliest()))
+                        .partitionResult(id)
+                        .get()
+                        .offset();
             }
-            throw BrokerView.unseen(Partition.class, call.getMethod());
-        });
-    }
-
-    private static UnifiedLog log(ServerCluster cluster, TopicPartition id) {
-        return view(UnifiedLog.class, call -> {
-            if (call.getMethod().getName().equals("logStartOffset")) {
-                return startOffset(cluster, id);
-            }
-            throw BrokerView.unseen(UnifiedLog.class, call.getMethod());
-        });
-    }
-
-    private static long startOffset(ServerCluster cluster, TopicPartition id)
-            throws ExecutionException, InterruptedException {
-        try (Admin admin = cluster.admin()) {
-            return admin.listOffsets(Map.of(id, OffsetSpec.earliest()))
-                    .partitionResult(id)
-                    .get()
-                    .offset();
-        }
-    }
-
-    private static <T> T view(Class<T> type, Answer<Object> answers) {
-        return mock(type, answers);
+        }));
     }
 }

@@ -1,47 +1,54 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.oracle;
 
-import java.util.Collection;
+import static io.freshet.oracle.RemoteCluster.CONTROLLER_ID;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaBroker;
+import kafka.server.KafkaConfig;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.GroupProtocol;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.test.ClusterInstance;
 import org.apache.kafka.common.test.JaasUtils;
 import org.apache.kafka.common.test.api.ClusterConfig;
 import org.apache.kafka.common.test.api.Type;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.fault.FaultHandlerException;
 import org.apache.kafka.test.TestUtils;
 import org.jspecify.annotations.Nullable;
 
 /** What a test of Kafka's sees of our servers: all that can be learnt and done from outside their process. */
-public final class ServerCluster implements ClusterInstance {
+final class ServerCluster implements ClusterInstance {
     private static final int PATIENCE_MS = 30_000;
-    static final int CONTROLLER_ID = 3000;
 
     private final ClusterConfig config;
     private final Map<String, String> settings;
+    private final Map<Integer, KafkaBroker> brokers = new TreeMap<>();
     private @Nullable RemoteCluster servers;
 
-    public ServerCluster(ClusterConfig config) {
+    ServerCluster(ClusterConfig config) {
         this.config = config;
         settings = new TreeMap<>(config.serverProperties());
         config.features().forEach((feature, level) -> settings.put("feature@" + feature.featureName(), "" + level));
         config.perServerOverrideProperties()
                 .forEach((id, own) -> own.forEach((key, value) -> settings.put(id + "@" + key, value)));
+        String listener = config.brokerListenerName().value();
+        settings.putIfAbsent("listeners", listener + "://localhost:0");
+        settings.putIfAbsent("inter.broker.listener.name", listener);
+        settings.putIfAbsent(
+                "listener.security.protocol.map",
+                listener + ":" + config.brokerSecurityProtocol() + ",CONTROLLER:PLAINTEXT");
         if (config.brokerSecurityProtocol() == SecurityProtocol.SASL_PLAINTEXT) {
             addLogins(settings);
         }
@@ -49,11 +56,12 @@ public final class ServerCluster implements ClusterInstance {
 
     /** The users that Kafka's own test clusters have. */
     private static void addLogins(Map<String, String> settings) {
-        settings.put("listener@protocol", SecurityProtocol.SASL_PLAINTEXT.name);
+        settings.putIfAbsent("authorizer.class.name", StandardAuthorizer.class.getName());
+        settings.putIfAbsent("super.users", "User:ANONYMOUS;User:" + JaasUtils.KAFKA_PLAIN_ADMIN);
         settings.put("sasl.enabled.mechanisms", "PLAIN");
         settings.put("sasl.mechanism.inter.broker.protocol", "PLAIN");
         settings.put(
-                "listener.name.plaintext.plain.sasl.jaas.config",
+                "listener.name.external.plain.sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%1$s\" password=\"%2$s\""
                                 .formatted(JaasUtils.KAFKA_PLAIN_ADMIN, JaasUtils.KAFKA_PLAIN_ADMIN_PASSWORD)
                         + " user_%s=\"%s\" user_%s=\"%s\";"
@@ -72,12 +80,15 @@ public final class ServerCluster implements ClusterInstance {
                 throw new UnsupportedOperationException("No listener speaks " + config.brokerSecurityProtocol());
             }
             servers = ClusterPool.get().take(config.numBrokers(), settings);
+            for (int id = 0; id < config.numBrokers(); id++) {
+                brokers.put(id, BrokerView.of(configOf(id), servers));
+            }
         }
     }
 
-    public void giveBack() {
+    void giveBack() {
         if (servers != null) {
-            ClusterPool.get().giveBack(config.numBrokers(), settings, servers);
+            ClusterPool.get().giveBack(config.numBrokers(), settings, servers, clientListener());
             servers = null;
         }
     }
@@ -104,18 +115,20 @@ public final class ServerCluster implements ClusterInstance {
         return servers == null;
     }
 
+    /** Kafka fences a broker as it stops. Here that happens when its session is over, which is waited for. */
     @Override
     public void shutdownBroker(int id) {
         running().stop(id);
+        await("the fencing of broker " + id)
+                .atMost(Duration.ofMillis(PATIENCE_MS))
+                .until(() -> brokers.keySet().stream()
+                        .allMatch(other ->
+                                running().image(other).cluster().broker(id).fenced()));
     }
 
     @Override
     public void startBroker(int id) {
         running().start(id);
-    }
-
-    public boolean runs(int id) {
-        return running().runs(id);
     }
 
     @Override
@@ -130,24 +143,17 @@ public final class ServerCluster implements ClusterInstance {
 
     @Override
     public Map<Integer, KafkaBroker> brokers() {
-        Map<Integer, KafkaBroker> views = new TreeMap<>();
-        running().brokers().forEach((id, address) -> views.put(id, BrokerView.of(id, address, this)));
-        return views;
+        return new TreeMap<>(brokers);
     }
 
     @Override
     public Map<Integer, ControllerServer> controllers() {
-        return Map.of(CONTROLLER_ID, ControllerView.of(this));
+        return Map.of(CONTROLLER_ID, ControllerView.of(running()));
     }
 
     @Override
     public Set<Integer> controllerIds() {
         return Set.of(CONTROLLER_ID);
-    }
-
-    @Override
-    public Set<Integer> brokerIds() {
-        return new TreeSet<>(running().brokers().keySet());
     }
 
     @Override
@@ -162,26 +168,19 @@ public final class ServerCluster implements ClusterInstance {
 
     @Override
     public String bootstrapServers() {
-        return running().bootstrap();
+        return brokers.keySet().stream()
+                .map(id -> running().address(id, clientListener()))
+                .collect(Collectors.joining(","));
     }
 
     @Override
     public String bootstrapControllers() {
-        return running().controller();
-    }
-
-    @Override
-    public List<Integer> brokerBoundPorts() {
-        return running().brokers().values().stream().map(BrokerView::port).toList();
+        return running().controllerAddress();
     }
 
     @Override
     public String clusterId() {
-        try (Admin admin = admin()) {
-            return admin.describeCluster().clusterId().get();
-        } catch (ExecutionException | InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        return running().clusterId();
     }
 
     @Override
@@ -211,54 +210,23 @@ public final class ServerCluster implements ClusterInstance {
     }
 
     @Override
-    public void waitTopicCreation(String topic, int partitions) throws InterruptedException {
-        if (partitions <= 0) {
-            throw new IllegalArgumentException("A topic has partitions, not " + partitions);
-        }
-        try (Admin admin = admin()) {
-            TestUtils.waitForCondition(
-                    () -> describe(admin, topic)
-                            .filter(found -> found.partitions().size() == partitions)
-                            .filter(found ->
-                                    found.partitions().stream().allMatch(partition -> partition.leader() != null))
-                            .isPresent(),
-                    PATIENCE_MS,
-                    topic + " has not got its " + partitions + " partitions and their leaders");
-        }
-    }
-
-    @Override
     public void waitTopicDeletion(String topic) throws InterruptedException {
-        try (Admin admin = admin()) {
-            TestUtils.waitForCondition(
-                    () -> describe(admin, topic).isEmpty(), PATIENCE_MS, topic + " has not been deleted");
-        }
+        TestUtils.waitForCondition(
+                () -> aliveBrokers().values().stream()
+                        .noneMatch(broker -> broker.metadataCache().contains(topic)),
+                PATIENCE_MS,
+                topic + " has not been deleted");
     }
 
-    static Optional<TopicDescription> describe(Admin admin, String topic)
-            throws ExecutionException, InterruptedException {
-        try {
-            return Optional.ofNullable(
-                    admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic));
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                return Optional.empty();
-            }
-            throw e;
-        }
-    }
-
-    /** A change that was answered is known to all brokers by then. */
-    @Override
-    public void ensureConsistentMetadata() {}
-
-    @Override
-    public void ensureConsistentMetadata(Collection<KafkaBroker> brokers, Collection<ControllerServer> controllers) {}
-
-    /** The settings that a broker would have with these properties. */
-    Map<String, String> settingsOf(int id) {
-        Map<String, String> own = new HashMap<>(config.serverProperties());
+    /** The configuration that a broker of Kafka's would have. */
+    private KafkaConfig configOf(int id) {
+        Map<String, String> own = new HashMap<>(settings);
         own.putAll(config.perServerOverrideProperties().getOrDefault(id, Map.of()));
-        return own.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        own.put("node.id", Integer.toString(id));
+        own.put("process.roles", "broker");
+        own.put("listeners", clientListener().value() + "://" + running().address(id, clientListener()));
+        own.put("controller.listener.names", "CONTROLLER");
+        own.put("controller.quorum.bootstrap.servers", bootstrapControllers());
+        return KafkaConfig.fromProps(Utils.mkProperties(own), false);
     }
 }

@@ -7,23 +7,21 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.io.Reader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Properties;
 
 /**
- * Runs clusters as lines on its standard input ask, and answers each with a line: {@code ok}, then {@code id=host:port} of the
- * cluster's running brokers and its controller, or {@code failed} and why. It ends with its input, hence never outlives who started
- * it.
+ * Runs clusters as lines on its standard input ask, and answers each with a line: {@code ok} and what was asked for, or
+ * {@code failed} and why. It ends with its input, hence never outlives who started it.
  *
  * <table>
  * <caption>Requests; a cluster is named by its folder, which holds no spaces</caption>
- * <tr><td>{@code open FOLDER N}</td><td>a new cluster of N brokers with the settings in {@code FOLDER/server.properties}</td></tr>
+ * <tr><td>{@code open FOLDER N}</td><td>a new cluster of N brokers with the settings in {@code FOLDER/server.properties}; answers its id</td></tr>
  * <tr><td>{@code stop FOLDER ID}, {@code start FOLDER ID}</td><td>one of its brokers</td></tr>
+ * <tr><td>{@code listeners FOLDER ID}, {@code http FOLDER ID}</td><td>where a node listens</td></tr>
+ * <tr><td>{@code image FOLDER ID}</td><td>the metadata that a node has</td></tr>
  * <tr><td>{@code close FOLDER}</td><td>the whole cluster; its files stay</td></tr>
  * </table>
  */
@@ -45,39 +43,41 @@ public final class ClusterHost {
     }
 
     private String answer(String[] request) {
-        String folder = request[1];
         try {
-            switch (request[0]) {
-                case "open" ->
-                    clusters.put(
-                            folder, new HostedCluster(Path.of(folder), Integer.parseInt(request[2]), settings(folder)));
-                case "start" -> find(folder).start(Integer.parseInt(request[2]));
-                case "stop" -> find(folder).stop(Integer.parseInt(request[2]));
-                case "close" -> {
-                    find(folder).close();
-                    clusters.remove(folder);
-                    return "ok";
-                }
-                default -> throw new IllegalArgumentException("unknown request " + request[0]);
-            }
-            return ("ok " + find(folder).describe()).trim();
+            return "ok " + serve(request[0], request[1], request.length > 2 ? Integer.parseInt(request[2]) : 0);
         } catch (IOException | RuntimeException e) {
             e.printStackTrace(System.err);
             return "failed " + e.toString().replace('\n', ' ');
         }
     }
 
-    private HostedCluster find(String folder) {
-        return requireNonNull(clusters.get(folder), "no cluster in " + folder);
+    private String serve(String request, String folder, int number) throws IOException {
+        return switch (request) {
+            case "open" -> {
+                clusters.put(folder, new HostedCluster(Path.of(folder), number));
+                yield find(folder).clusterId();
+            }
+            case "start" -> {
+                find(folder).start(number);
+                yield "";
+            }
+            case "stop" -> {
+                find(folder).stop(number);
+                yield "";
+            }
+            case "close" -> {
+                find(folder).close();
+                clusters.remove(folder);
+                yield "";
+            }
+            case "listeners" -> find(folder).listeners(number);
+            case "http" -> find(folder).httpUrl(number);
+            case "image" -> find(folder).image(number);
+            default -> throw new IllegalArgumentException("unknown request " + request);
+        };
     }
 
-    private static Map<String, String> settings(String folder) throws IOException {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(Path.of(folder, "server.properties"), StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        }
-        Map<String, String> settings = new HashMap<>();
-        properties.stringPropertyNames().forEach(key -> settings.put(key, properties.getProperty(key)));
-        return settings;
+    private HostedCluster find(String folder) {
+        return requireNonNull(clusters.get(folder), "no cluster in " + folder);
     }
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.host;
 
-import static java.util.Map.entry;
+import static io.freshet.tests.host.HostedSettings.CONTROLLER_ID;
+import static io.freshet.tests.host.HostedSettings.CONTROLLER_LISTENER;
 import static java.util.Objects.requireNonNull;
 
 import io.freshet.broker.config.ServerConfig;
@@ -9,167 +10,134 @@ import io.freshet.broker.server.BrokerServer;
 import io.freshet.broker.server.NodeServer;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.MetadataFormat;
-import io.freshet.metadata.MetadataFormat.Beginning;
 import io.freshet.metadata.MetadataFormat.Voter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.writer.ImageWriterOptions;
+import org.apache.kafka.image.writer.RecordListWriter;
+import org.apache.kafka.metadata.MetadataRecordSerde;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.apache.kafka.server.common.MetadataVersion;
 
 /**
  * One controller, and brokers 0, 1, … as Kafka's tests number them. All are small: many clusters share a process. Used by one
  * thread.
  */
 final class HostedCluster implements AutoCloseable {
-    private static final int CONTROLLER_ID = 3000;
     private static final String HOST = "localhost";
-    private static final long MIB = 1 << 20;
-
-    /** Kafka's tests set it, but neither Kafka nor we have such a key, and we refuse what looks like a misspelt one. */
-    private static final String MISSPELT_KEY = "log.unclean.leader.election.enable";
-
-    /** What tests do not ask for: little memory, and no waiting for more members of a group than there are. */
-    private static final Map<String, String> DEFAULTS = Map.ofEntries(
-            entry("group.initial.rebalance.delay.ms", "0"),
-            entry("http.listener", ""),
-            entry("balance.enabled", "false"),
-            entry("metadata.mirror", "off"),
-            entry("wal.lanes", "s3"),
-            entry("wal.lane", "s3"),
-            entry("wal.s3.puts.per.second", "1000"),
-            entry("wal.s3.capacity.bytes", Long.toString(16 * MIB)),
-            entry("wal.capacity.bytes", Long.toString(16 * MIB)),
-            entry("storage.upload.bytes", Long.toString(4 * MIB)),
-            entry("cache.tail.bytes", Long.toString(48 * MIB)),
-            entry("cache.block.bytes", Long.toString(32 * MIB)));
+    /** Kafka's tests, which are of an older release, know the records of this version. */
+    private static final MetadataVersion KNOWN_TO_TESTS = MetadataVersion.IBP_4_2_IV1;
 
     private final Path folder;
-    private final Map<String, String> asked;
+    private final String clusterId = Uuid.randomUuid().toString();
     private final String controllerAddress;
     private final NodeServer controller;
-    private final Map<Integer, BrokerServer> running = new TreeMap<>();
+    private final Map<Integer, BrokerServer> running = new ConcurrentHashMap<>();
+    /** Where nodes listen; stopped ones do so again. */
+    private final Map<Integer, String> listeners = new ConcurrentHashMap<>();
 
-    /** Where stopped brokers listened; they do so again. */
-    private final Map<Integer, String> addresses = new HashMap<>();
-
-    /**
-     * Formats and starts {@code brokers} brokers.
-     *
-     * @param asked server properties of all of them; those of broker 1 alone begin with {@code 1@}, and {@code feature@} begins
-     *     the names of features that are to have another level than usual; {@code listener@protocol} is what the listener for clients speaks
-     */
-    HostedCluster(Path folder, int brokers, Map<String, String> asked) throws IOException {
+    /** Formats and starts the controller and {@code brokers} brokers, with the {@link HostedSettings} in {@code folder}. */
+    HostedCluster(Path folder, int brokers) throws IOException {
         this.folder = folder;
-        this.asked = asked;
         int port = freePort();
         controllerAddress = HOST + ":" + port;
-        ServerConfig settings = ServerConfig.of(settingsOf(CONTROLLER_ID));
-        String clusterId = Uuid.randomUuid().toString();
+        listeners.put(CONTROLLER_ID, CONTROLLER_LISTENER + "://" + controllerAddress);
+        HostedSettings settings = HostedSettings.read(folder);
+        settings.setSystemProperties();
+        ServerConfig config = configOf(CONTROLLER_ID);
         MetadataFormat.format(
-                settings.metadataDirectory(),
+                config.metadataDirectory(),
                 clusterId,
                 CONTROLLER_ID,
-                "CONTROLLER",
+                CONTROLLER_LISTENER,
                 List.of(new Voter(CONTROLLER_ID, Uuid.randomUuid(), HOST, port)),
-                new Beginning(Optional.empty(), features(), List.of()));
-        List<Integer> ids = IntStream.range(0, brokers).boxed().toList();
-        for (int id : ids) {
-            MetadataFormat.formatObserver(
-                    ServerConfig.of(settingsOf(id)).metadataDirectory(), clusterId, id, Uuid.randomUuid());
-        }
-        controller = NodeServer.start(settings);
+                settings.beginning());
+        controller = NodeServer.start(config);
         try {
-            inParallel(ids, this::start);
+            inParallel(IntStream.range(0, brokers).boxed().toList(), this::start);
         } catch (RuntimeException e) {
             close();
             throw e;
         }
     }
 
-    private Map<String, Short> features() {
-        Map<String, Short> levels = new HashMap<>();
-        scoped("feature@").forEach((name, level) -> levels.put(name, Short.valueOf(level)));
-        return levels;
+    private ServerConfig configOf(int id) {
+        return HostedSettings.read(folder).ofNode(id, controllerAddress, listeners.get(id));
     }
 
-    private Map<String, String> scoped(String scope) {
-        return asked.entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith(scope))
-                .collect(Collectors.toMap(entry -> entry.getKey().substring(scope.length()), Map.Entry::getValue));
-    }
-
-    private Map<String, String> settingsOf(int id) {
-        Map<String, String> values = new HashMap<>(DEFAULTS);
-        asked.forEach((key, value) -> {
-            if (!key.contains("@")) {
-                values.put(key, value);
-            }
-        });
-        values.putAll(scoped(id + "@"));
-        values.remove(MISSPELT_KEY);
-        boolean isController = id == CONTROLLER_ID;
-        values.putAll(Map.of(
-                "process.roles",
-                isController ? "controller" : "broker",
-                "node.id",
-                Integer.toString(id),
-                "listeners",
-                isController
-                        ? "CONTROLLER://" + controllerAddress
-                        : "PLAINTEXT://" + addresses.getOrDefault(id, HOST + ":0"),
-                "controller.listener.names",
-                "CONTROLLER",
-                "listener.security.protocol.map",
-                "PLAINTEXT:" + asked.getOrDefault("listener@protocol", "PLAINTEXT") + ",CONTROLLER:PLAINTEXT",
-                "controller.quorum.bootstrap.servers",
-                controllerAddress,
-                "log.dirs",
-                folder.resolve("node-" + id).toString(),
-                "storage.uri",
-                folder.resolve("objects").toUri().toString()));
-        return values;
-    }
-
-    /** Starts a broker that does not run, on the port that it had. */
+    /** Starts a new broker, or a stopped one on the ports that it had. */
     void start(int id) {
-        BrokerServer server = BrokerServer.start(ServerConfig.of(settingsOf(id)));
-        synchronized (running) {
-            running.put(id, server);
-            addresses.put(id, server.bootstrap());
+        ServerConfig config = configOf(id);
+        if (!Files.exists(config.metadataDirectory())) {
+            MetadataFormat.formatObserver(config.metadataDirectory(), clusterId, id, Uuid.randomUuid());
         }
+        BrokerServer server = BrokerServer.start(config);
+        running.put(id, server);
+        listeners.put(
+                id,
+                server.image().cluster().broker(id).listeners().values().stream()
+                        .map(endpoint -> endpoint.listener() + "://" + endpoint.host() + ":" + endpoint.port())
+                        .collect(Collectors.joining(",")));
     }
 
     void stop(int id) {
-        BrokerServer server;
-        synchronized (running) {
-            server = requireNonNull(running.remove(id), "broker " + id + " does not run");
-        }
-        server.close();
+        broker(id).close();
+        running.remove(id);
     }
 
-    /** {@code id=host:port} of all brokers that run, and of the controller. */
-    String describe() {
-        synchronized (running) {
-            return Stream.concat(
-                            running.entrySet().stream()
-                                    .map(broker -> broker.getKey() + "="
-                                            + broker.getValue().bootstrap()),
-                            Stream.of(CONTROLLER_ID + "=" + controllerAddress))
-                    .collect(Collectors.joining(" "));
-        }
+    private BrokerServer broker(int id) {
+        return requireNonNull(running.get(id), "broker " + id + " does not run");
+    }
+
+    String clusterId() {
+        return clusterId;
+    }
+
+    /** As the setting {@code listeners} has them. */
+    String listeners(int id) {
+        return requireNonNull(listeners.get(id), "node " + id + " has never run");
+    }
+
+    String httpUrl(int id) {
+        return broker(id).httpUrl().orElseThrow();
+    }
+
+    /** What a node knows: its offset in the metadata log, then Kafka's records in Base64. The controller answers for stopped ones. */
+    String image(int id) {
+        MetadataImage image = (running.containsKey(id) ? broker(id) : controller).image();
+        RecordListWriter writer = new RecordListWriter();
+        image.write(
+                writer,
+                new ImageWriterOptions.Builder(KNOWN_TO_TESTS)
+                        .setLossHandler(newer -> {})
+                        .build());
+        return image.offset() + " "
+                + writer.records().stream().map(HostedCluster::encode).collect(Collectors.joining(" "));
+    }
+
+    private static String encode(ApiMessageAndVersion record) {
+        ObjectSerializationCache cache = new ObjectSerializationCache();
+        ByteBuffer bytes = ByteBuffer.allocate(MetadataRecordSerde.INSTANCE.recordSize(record, cache));
+        MetadataRecordSerde.INSTANCE.write(record, cache, new ByteBufferAccessor(bytes));
+        return Base64.getEncoder().encodeToString(bytes.array());
     }
 
     private static void inParallel(Collection<Integer> ids, IntConsumer task) {
@@ -199,11 +167,7 @@ final class HostedCluster implements AutoCloseable {
     /** Ends the controller last, so that brokers can sign off. */
     @Override
     public void close() {
-        List<Integer> ids;
-        synchronized (running) {
-            ids = List.copyOf(running.keySet());
-        }
-        inParallel(ids, this::stop);
+        inParallel(List.copyOf(running.keySet()), this::stop);
         controller.close();
     }
 }
