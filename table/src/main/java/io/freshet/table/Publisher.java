@@ -27,7 +27,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
@@ -81,7 +80,7 @@ public final class Publisher {
      *
      * @param listener hears of each commit
      */
-    public void run(BooleanSupplier isStopped, Consumer<CommitReport> listener) {
+    public void run(BooleanSupplier isStopped, CommitListener listener) {
         TopicIdentity topic = log.identity();
         if (TableUtil.formatVersion(table) < settings.rows().formatVersion()) {
             table.updateProperties()
@@ -243,7 +242,7 @@ public final class Publisher {
 
     /** The position after the commit; empty if another publisher was faster. */
     private Optional<TablePosition> commit(
-            TopicIdentity topic, long epoch, TablePosition position, Round round, Consumer<CommitReport> listener) {
+            TopicIdentity topic, long epoch, TablePosition position, Round round, CommitListener listener) {
         Map<Integer, PartitionProgress> to = round.progress(log);
         if (to.equals(position.head().map(StreamHead::partitions).orElse(Map.of()))) {
             return Optional.of(position);
@@ -261,10 +260,15 @@ public final class Publisher {
             throw e;
         }
         if (after.isEmpty()) {
+            listener.conflicted();
             round.discard();
             return after;
         }
-        listener.accept(report(round.added(), to));
+        listener.committed(report(round.added(), to));
+        int files = change.added().size() + change.deletes().size();
+        if (files > 0) {
+            listener.added(files, round.oldestTimestampMs());
+        }
         history.committed();
         return after;
     }

@@ -12,15 +12,19 @@ import io.freshet.table.letters.DeadLetters;
 import io.freshet.table.letters.LetterTable;
 import io.freshet.table.rows.KeyColumns;
 import io.freshet.table.rows.PartitionRows;
+import io.freshet.table.rows.RowPlace;
 import io.freshet.table.rows.RowScan;
 import io.freshet.table.settings.RowSettings;
 import io.freshet.table.topic.TopicLog;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.apache.iceberg.Table;
 
 /**
@@ -31,9 +35,15 @@ final class TableCheck {
     private final Table table;
     private final LetterTable letters;
     private final String name;
+    private final TableRange range;
     private final List<String> findings = new ArrayList<>();
 
     TableCheck(Table table, LetterTable letters, String name) {
+        this(table, letters, name, TableRange.WHOLE);
+    }
+
+    TableCheck(Table table, LetterTable letters, String name, TableRange range) {
+        this.range = range;
         this.table = table;
         this.letters = letters;
         this.name = name;
@@ -47,10 +57,11 @@ final class TableCheck {
     /** @param settings with which the table is published; they matter if rows are replaced */
     TableReport run(Optional<TopicLog> topic, RowSettings settings) {
         TablePosition position = new CommitStream(table).read();
-        StreamHead head = published(position);
-        Map<Integer, PartitionRows> found = new HashMap<>(RowScan.of(table));
-        Map<Integer, PartitionRows> lettersFound = letters(head, found);
-        topic.ifPresent(log -> requireSame(head, log));
+        StreamHead whole = published(position);
+        topic.ifPresent(log -> requireSame(whole, log));
+        StreamHead head = range.equals(TableRange.WHOLE) ? whole : whole.only(range.counted(table, whole, topic));
+        Map<Integer, PartitionRows> found = new HashMap<>(scan(table, head, place -> true));
+        Map<Integer, PartitionRows> lettersFound = letters(whole, head, found);
         boolean isUpsert = KeyColumns.of(table).isPresent();
         Map<Integer, Long> compared = isUpsert
                 ? checkUpserts(head, lettersFound, topic, settings)
@@ -72,7 +83,8 @@ final class TableCheck {
                     compared.getOrDefault(partition, 0L),
                     progress.deadLetters(),
                     progress.skipped(),
-                    isUpsert ? Math.max(0, progress.rows() - rows.count()) : 0));
+                    isUpsert ? Math.max(0, progress.rows() - rows.count()) : 0,
+                    HexFormat.of().toHexDigits(rows.digest())));
         });
         found.forEach((partition, rows) ->
                 findings.add("Partition " + partition + ": " + rows.count() + " rows that no commit has counted"));
@@ -80,19 +92,35 @@ final class TableCheck {
         return new TableReport(name, head.topic(), snapshotId == null ? 0 : snapshotId, partitions, findings);
     }
 
+    /** Rows within the range. Of a whole table all, so that those are found that no commit has counted. */
+    private Map<Integer, PartitionRows> scan(Table rows, StreamHead head, Predicate<RowPlace> isCounted) {
+        if (range.equals(TableRange.WHOLE)) {
+            return RowScan.of(rows, isCounted);
+        }
+        Collection<PartitionProgress> parts = head.partitions().values();
+        long startOffset =
+                parts.stream().mapToLong(PartitionProgress::start).min().orElseThrow();
+        long endOffset = parts.stream().mapToLong(PartitionProgress::next).max().orElseThrow();
+        return RowScan.of(rows, startOffset, endOffset, isCounted.and(place -> {
+            PartitionProgress part = head.partitions().get(place.partition());
+            return part != null && part.start() <= place.offset() && place.offset() < part.next();
+        }));
+    }
+
     /**
      * The dead letters that are there. Handled ones may be deleted, so fewer are no finding; more are, unless they are on their way out:
      * rows by the newest commit, and letters until somebody writes next.
      */
-    private Map<Integer, PartitionRows> letters(StreamHead head, Map<Integer, PartitionRows> rows) {
+    private Map<Integer, PartitionRows> letters(StreamHead whole, StreamHead head, Map<Integer, PartitionRows> rows) {
         Map<Integer, PartitionProgress> counted = head.deadLetterProgress();
         Table table = counted.isEmpty() ? null : letters.find().orElse(null);
         if (table == null) {
             return Map.of();
         }
-        boolean isOnItsWay = head.withdrawn().isPresent() && !new DeadLetters(letters).isSettled(head);
-        Map<Integer, PartitionRows> found = RowScan.of(
+        boolean isOnItsWay = head.withdrawn().isPresent() && !new DeadLetters(letters).isSettled(whole);
+        Map<Integer, PartitionRows> found = scan(
                 table,
+                head,
                 place -> !isOnItsWay
                         || !rows.getOrDefault(place.partition(), new PartitionRows())
                                 .offsets()

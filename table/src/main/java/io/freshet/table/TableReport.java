@@ -27,6 +27,7 @@ public record TableReport(
      * @param deadLetters records that did not fit and went to the dead letters
      * @param skipped records that did not fit and were left out
      * @param replaced records whose rows later ones have replaced or deleted, and those that deleted some
+     * @param digest of all that the rows hold, in hexadecimal; rewriting files does not change it
      */
     public record PartitionReport(
             int partition,
@@ -39,5 +40,6 @@ public record TableReport(
             long compared,
             long deadLetters,
             long skipped,
-            long replaced) {}
+            long replaced,
+            String digest) {}
 }

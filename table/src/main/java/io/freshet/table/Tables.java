@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.apache.iceberg.Table;
 
 /** What can be done with tables. Each call opens and closes all that it needs, and blocks. */
@@ -45,7 +44,7 @@ public final class Tables {
             PublishSettings settings,
             Map<String, ?> client,
             BooleanSupplier isStopped,
-            Consumer<CommitReport> listener) {
+            CommitListener listener) {
         try (TopicLog log = ConsumerLog.open(settings.topic(), client)) {
             log.identity();
             try (Warehouse warehouse = Warehouse.create(folder)) {
@@ -60,7 +59,7 @@ public final class Tables {
             TopicLog log,
             PublishSettings settings,
             BooleanSupplier isStopped,
-            Consumer<CommitReport> listener) {
+            CommitListener listener) {
         Table table = warehouse.openOrCreate(settings.table(), settings.newTable());
         requireFormats(settings, RowLayout.of(table));
         LetterTable letters = letters(warehouse, settings.table());
@@ -105,9 +104,13 @@ public final class Tables {
      * @param settings of the registry, by the names of {@link RowSettings}, if rows of its formats are replaced by key
      */
     public static TableReport verify(
-            Warehouse warehouse, TableName name, Optional<Map<String, ?>> client, Map<String, String> settings) {
+            Warehouse warehouse,
+            TableName name,
+            TableRange range,
+            Optional<Map<String, ?>> client,
+            Map<String, String> settings) {
         Table table = warehouse.open(name);
-        TableCheck check = new TableCheck(table, letters(warehouse, name), name.toString());
+        TableCheck check = new TableCheck(table, letters(warehouse, name), name.toString(), range);
         if (client.isEmpty()) {
             return check.run(Optional.empty());
         }
@@ -123,7 +126,7 @@ public final class Tables {
     public static TableReport verify(
             CatalogAddress address, TableName name, Optional<Map<String, ?>> client, Map<String, String> settings) {
         try (Warehouse warehouse = Warehouse.of(address)) {
-            return verify(warehouse, name, client, settings);
+            return verify(warehouse, name, TableRange.WHOLE, client, settings);
         }
     }
 

@@ -93,9 +93,10 @@ class PublisherTest {
             TableReport report = check(warehouse);
             assertThat(report.findings()).isEmpty();
             assertThat(report.partitions())
+                    .usingRecursiveFieldByFieldElementComparatorIgnoringFields("digest")
                     .containsExactly(
-                            new PartitionReport(0, 0, 7, 3, 4, 0, 0, 3, 0, 0, 0),
-                            new PartitionReport(1, 0, 1, 1, 0, 0, 0, 1, 0, 0, 0));
+                            new PartitionReport(0, 0, 7, 3, 4, 0, 0, 3, 0, 0, 0, ""),
+                            new PartitionReport(1, 0, 1, 1, 0, 0, 0, 1, 0, 0, 0, ""));
 
             assertThat(publish(warehouse)).as("nothing new, nothing committed").isEmpty();
             topic.createPartition(2);
@@ -199,7 +200,9 @@ class PublisherTest {
             publish(warehouse, settings(Duration.ofMinutes(1), true));
             assertThat(TableRows.of(table(warehouse, ColumnFormat.string))).containsExactly("0/0 a=1", "0/2 a=3");
             assertThat(check(warehouse).partitions().get(0))
-                    .isEqualTo(new PartitionReport(0, 0, 3, 2, 0, 1, 0, 1, 0, 0, 0));
+                    .usingRecursiveComparison()
+                    .ignoringFields("digest")
+                    .isEqualTo(new PartitionReport(0, 0, 3, 2, 0, 1, 0, 1, 0, 0, 0, ""));
         }
     }
 

@@ -107,6 +107,13 @@ class ClusterTablesIT {
 
         write("orders", 500, "Grüße".getBytes(StandardCharsets.UTF_8));
         awaitRows("orders", 500);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(server.text("/metrics"))
+                        .containsPattern("freshet_table_files_total.topic=.orders.. [1-9]")
+                        .containsPattern(
+                                "freshet_table_append_to_visible_seconds_bucket.topic=.orders.,le=.120.0.. [1-9]")
+                        .containsPattern(
+                                "freshet_table_event_to_visible_seconds_bucket.topic=.orders.,le=.120.0.. [1-9]"));
         server.close();
         server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of());
         write("orders", 100, "again".getBytes(StandardCharsets.UTF_8));

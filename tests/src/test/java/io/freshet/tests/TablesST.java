@@ -6,16 +6,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.broker.server.WalDevices;
+import io.freshet.table.Tables;
+import io.freshet.table.catalog.TableName;
+import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.upkeep.Upkeep;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
+import org.apache.iceberg.Snapshot;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -26,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code freshet table} in processes of its own, which are killed, beside a server that goes on. */
 class TablesST {
     private static final int PARTITIONS = 3;
-    private static final int LIVES = 4;
+    /** {@code -Dfreshet.table.kills=100} makes a long run. */
+    private static final int LIVES = Integer.getInteger("freshet.table.kills", 4);
 
     @TempDir
     Path folder;
@@ -76,6 +85,8 @@ class TablesST {
         List<String> words = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
                 "io.freshet.cli.Freshet",
@@ -119,13 +130,16 @@ class TablesST {
                 }
                 assertThat(line).as("%s", lines).isNotNull();
                 // In the middle of what it does with these.
-                write(1 + random.nextInt(300));
+                for (int more = random.nextInt(4); more >= 0; more--) {
+                    write(1 + random.nextInt(300));
+                }
             } finally {
                 publisher.destroyForcibly().waitFor();
             }
         }
         write(10);
         run(table("publish", "--until-caught-up"));
+        removeWhatKillsHaveLeft();
 
         String found = run(table("verify", "--output", "json"));
         JsonNode report = new ObjectMapper().readTree(found.substring(found.indexOf('{')));
@@ -133,6 +147,24 @@ class TablesST {
         assertThat(sum(report, "rows")).isEqualTo(committed);
         assertThat(sum(report, "compared")).isEqualTo(committed);
         assertThat(sum(report, "gaps")).as("aborted records and markers").isGreaterThan(committed);
+    }
+
+    /** Afterwards each Parquet file belongs to a snapshot. */
+    private void removeWhatKillsHaveLeft() throws IOException {
+        TableName name = TableName.parse("topics.orders");
+        try (Warehouse warehouse = Warehouse.open(folder.resolve("warehouse"))) {
+            System.out.println(
+                    LIVES + " kills: " + Tables.maintain(warehouse, name, new Upkeep.Limits(1 << 20, Duration.ZERO)));
+            long added = 0;
+            for (Snapshot snapshot : warehouse.open(name).snapshots()) {
+                added += Long.parseLong(snapshot.summary().getOrDefault("added-data-files", "0"));
+            }
+            try (Stream<Path> files = Files.walk(folder.resolve("warehouse"))) {
+                assertThat(files.filter(file -> file.toString().endsWith(".parquet"))
+                                .count())
+                        .isEqualTo(added);
+            }
+        }
     }
 
     private static long sum(JsonNode report, String field) {

@@ -134,9 +134,9 @@ final class Rehearsal {
             int now = admin.leader(copy.topic());
             return now >= 0 && now != victim;
         });
-        return "broker " + victim + " was killed, and broker " + admin.leader(copy.topic()) + " took over after "
-                + Patience.seconds(seconds) + "; the table had all records " + awaitNow() + " later; "
-                + (writer.refused() - refused) + " records refused";
+        return "broker " + victim + " was killed, and broker " + admin.leader(copy.topic()) + " had taken over "
+                + Patience.seconds(seconds) + " after the command ended; the table had all records " + awaitNow()
+                + " later; " + (writer.refused() - refused) + " records refused";
     }
 
     /** What the table would cost at the pace of the original, beside the room that its rows take. */

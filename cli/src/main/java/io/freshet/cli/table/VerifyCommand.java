@@ -5,10 +5,12 @@ import io.freshet.cli.http.HttpLogin;
 import io.freshet.cli.storage.Printing;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.table.TableRange;
 import io.freshet.table.TableReport;
 import io.freshet.table.TableReport.PartitionReport;
 import io.freshet.table.Tables;
 import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.repair.LogPoint;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -50,6 +52,21 @@ final class VerifyCommand implements Callable<Integer> {
     @Nullable
     String bootstrap;
 
+    @Option(
+            names = "--from",
+            paramLabel = "PLACE",
+            defaultValue = "earliest",
+            description =
+                    "Verifies from an offset (100), offsets of partitions (0:100,1:250) or a time (2026-03-01T12:00:00Z) on (default: ${DEFAULT-VALUE}). The range grows to where commits have ended.")
+    String from;
+
+    @Option(
+            names = "--to",
+            paramLabel = "PLACE",
+            defaultValue = "latest",
+            description = "The same for the end, which is not verified itself (default: ${DEFAULT-VALUE}).")
+    String to;
+
     @Mixin
     ClientConfig client;
 
@@ -75,8 +92,9 @@ final class VerifyCommand implements Callable<Integer> {
     }
 
     private TableReport verify(Optional<Map<String, ?>> cluster) {
+        TableRange range = new TableRange(LogPoint.parse(from), LogPoint.parse(to));
         try (Warehouse warehouse = Where.open(where, HttpLogin.of(client.file))) {
-            return Tables.verify(warehouse, which.name(), cluster, registry.settings());
+            return Tables.verify(warehouse, which.name(), range, cluster, registry.settings());
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.Table;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -37,6 +38,7 @@ public final class Round {
     private final Map<Integer, Count> counts = new HashMap<>();
     private @Nullable LetterFile letters;
     private String firstReason = "";
+    private long oldestTimestampMs = Long.MAX_VALUE;
 
     /** What one partition adds. */
     private static final class Count {
@@ -73,6 +75,10 @@ public final class Round {
             if (converted.isFitting()) {
                 count.digest += batch.add(converted);
                 count.rows++;
+                long timestampMs = converted.record().timestamp();
+                if (timestampMs >= 0) {
+                    oldestTimestampMs = Math.min(oldestTimestampMs, timestampMs);
+                }
             } else {
                 addUnfit(converted, count);
             }
@@ -136,6 +142,11 @@ public final class Round {
                 new ProgressChange(
                         count.rows, count.digest, 0, count.deadLetters, count.deadLetterDigest, count.skipped, 0)));
         return added;
+    }
+
+    /** Of the records that became rows; empty if none has a timestamp. */
+    public OptionalLong oldestTimestampMs() {
+        return oldestTimestampMs == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(oldestTimestampMs);
     }
 
     /** Why the first dead letter did not fit; empty if there is none. */

@@ -45,6 +45,11 @@ public record PartitionProgress(
         return new PartitionProgress(start, start, 0, 0, 0, 0, 0, 0, 0);
     }
 
+    /** What was published from {@code earlier} up to here. */
+    public PartitionProgress since(PartitionProgress earlier) {
+        return at(earlier.next).plus(next, 0, 0).plus(ProgressChange.between(earlier, this));
+    }
+
     /** Offsets without a committed record. */
     public long gaps() {
         return next - start - rows - lost - deadLetters - skipped;

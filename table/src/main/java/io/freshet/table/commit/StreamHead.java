@@ -73,6 +73,11 @@ public record StreamHead(
         this(topic, topicId, epoch, writer, commitId, partitions, Optional.empty());
     }
 
+    /** The same commit, seen as if it had published only this. */
+    public StreamHead only(Map<Integer, PartitionProgress> part) {
+        return new StreamHead(topic, topicId, epoch, writer, commitId, part, deadLetters, withdrawn);
+    }
+
     /** What the table of dead letters holds after this commit; only partitions that have some, or had. */
     public Map<Integer, PartitionProgress> deadLetterProgress() {
         Map<Integer, PartitionProgress> letters = new TreeMap<>();

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
 
 /**
  * A place in a topic as people write it.
@@ -51,9 +52,18 @@ public record LogPoint(Map<Integer, Long> offsets, Optional<Long> everywhere, Op
 
     /** The offset in each partition that is meant, within what the topic has. INVALID if it has no such partition. */
     Map<Integer, Long> in(TopicLog log, Map<Integer, OffsetRange> ranges) {
+        return within(ranges, log::offsetsAt);
+    }
+
+    /** The same within any ranges; {@code offsetsAt} is asked for a time. */
+    public Map<Integer, Long> within(Map<Integer, OffsetRange> ranges, LongFunction<Map<Integer, Long>> offsetsAt) {
         Map<Integer, Long> found = new HashMap<>(offsets);
         everywhere.ifPresent(offset -> ranges.keySet().forEach(partition -> found.put(partition, offset)));
-        timeMs.ifPresent(time -> found.putAll(log.offsetsAt(time)));
+        timeMs.ifPresent(time -> offsetsAt.apply(time).forEach((partition, offset) -> {
+            if (ranges.containsKey(partition)) {
+                found.put(partition, offset);
+            }
+        }));
         found.replaceAll((partition, offset) -> {
             OffsetRange range = ranges.get(partition);
             if (range == null) {

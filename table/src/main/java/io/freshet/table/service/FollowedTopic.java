@@ -99,10 +99,7 @@ final class FollowedTopic implements AutoCloseable {
         boolean isSound = false;
         try {
             Warehouse warehouse = parts.warehouse.makingTablesWhile(() -> !isStopped && parts.isWanted.test(topic));
-            Tables.publish(warehouse, log, settings, () -> isStopped, commit -> {
-                meters.committed(commit.rows());
-                LOG.debug("{} rows of {} are in {}", commit.rows(), topic.topic(), settings.table());
-            });
+            Tables.publish(warehouse, log, settings, () -> isStopped, meters);
             isSound = true;
         } finally {
             if (isSound) {

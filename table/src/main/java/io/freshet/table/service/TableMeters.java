@@ -2,15 +2,25 @@
 package io.freshet.table.service;
 
 import io.freshet.common.runtime.Clock;
+import io.freshet.table.CommitListener;
+import io.freshet.table.CommitReport;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 /** What can be seen of one table from outside while this server publishes it. */
-final class TableMeters implements AutoCloseable {
+final class TableMeters implements CommitListener, AutoCloseable {
+    private static final Duration[] BUCKETS = LongStream.of(1, 5, 10, 20, 30, 60, 70, 120, 300, 900, 3600)
+            .mapToObj(Duration::ofSeconds)
+            .toArray(Duration[]::new);
     private static final double NS_PER_SECOND = 1e9;
 
     private final MeterRegistry registry;
@@ -18,6 +28,10 @@ final class TableMeters implements AutoCloseable {
     private final Counter rows;
     private final Counter commits;
     private final Counter failures;
+    private final Counter conflicts;
+    private final Counter files;
+    private final Timer appendToVisible;
+    private final Timer eventToVisible;
     private final List<Meter> all;
     private volatile long wholeUpToNs;
     private volatile boolean isPaused;
@@ -27,18 +41,20 @@ final class TableMeters implements AutoCloseable {
         this.clock = clock;
         this.wholeUpToNs = clock.nanoTime();
         Tags tags = Tags.of("topic", topic);
-        rows = Counter.builder("freshet.table.rows")
-                .description("Rows that were committed")
-                .tags(tags)
-                .register(registry);
-        commits = Counter.builder("freshet.table.commits")
-                .description("Commits that added rows or passed over gaps")
-                .tags(tags)
-                .register(registry);
-        failures = Counter.builder("freshet.table.failures")
-                .description("Rounds that failed; the next one begins where the table is")
-                .tags(tags)
-                .register(registry);
+        rows = counter("freshet.table.rows", "Rows that were committed", tags);
+        commits = counter("freshet.table.commits", "Commits that added rows or passed over gaps", tags);
+        failures =
+                counter("freshet.table.failures", "Rounds that failed; the next one begins where the table is", tags);
+        conflicts = counter("freshet.table.conflicts", "Commits refused because the table's offsets had moved", tags);
+        files = counter("freshet.table.files", "Files of rows and of deleted keys that commits have added", tags);
+        appendToVisible = histogram(
+                "freshet.table.append.to.visible",
+                "For each commit: the longest that one of its records can have waited at this publisher",
+                tags);
+        eventToVisible = histogram(
+                "freshet.table.event.to.visible",
+                "For each commit: the age of its oldest record, by that record's timestamp",
+                tags);
         Gauge age = Gauge.builder("freshet.table.age", this, TableMeters::ageSeconds)
                 .description("For how long new records may have been waiting to become rows")
                 .baseUnit("seconds")
@@ -49,7 +65,19 @@ final class TableMeters implements AutoCloseable {
                         "1 if somebody has to do something, or an operator has paused it; freshet table info says what")
                 .tags(tags)
                 .register(registry);
-        all = List.of(rows, commits, failures, age, paused);
+        all = List.of(rows, commits, failures, conflicts, files, appendToVisible, eventToVisible, age, paused);
+    }
+
+    private Counter counter(String name, String meaning, Tags tags) {
+        return Counter.builder(name).description(meaning).tags(tags).register(registry);
+    }
+
+    private Timer histogram(String name, String meaning, Tags tags) {
+        return Timer.builder(name)
+                .description(meaning)
+                .tags(tags)
+                .serviceLevelObjectives(BUCKETS)
+                .register(registry);
     }
 
     /** Everything that was in the topic at {@code nanoTime} is in the table. */
@@ -58,9 +86,23 @@ final class TableMeters implements AutoCloseable {
         isPaused = false;
     }
 
-    void committed(long newRows) {
+    @Override
+    public void committed(CommitReport commit) {
         commits.increment();
-        rows.increment(newRows);
+        rows.increment(commit.rows());
+    }
+
+    @Override
+    public void added(int newFiles, OptionalLong oldestTimestampMs) {
+        files.increment(newFiles);
+        appendToVisible.record(clock.nanoTime() - wholeUpToNs, TimeUnit.NANOSECONDS);
+        oldestTimestampMs.ifPresent(
+                timeMs -> eventToVisible.record(Math.max(0, clock.wallMs() - timeMs), TimeUnit.MILLISECONDS));
+    }
+
+    @Override
+    public void conflicted() {
+        conflicts.increment();
     }
 
     void pause() {

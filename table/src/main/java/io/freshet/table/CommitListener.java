@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.table;
+
+import java.util.OptionalLong;
+
+/** Hears what becomes of a publisher's commits, in the publisher's thread. */
+@FunctionalInterface
+public interface CommitListener {
+    /** A commit is in the table. */
+    void committed(CommitReport commit);
+
+    /**
+     * Comes with each commit that has added files.
+     *
+     * @param oldestTimestampMs of the records that became rows; empty if none has a timestamp
+     */
+    default void added(int files, OptionalLong oldestTimestampMs) {}
+
+    /** Somebody else has moved the table's offsets first; the records are read again. */
+    default void conflicted() {}
+}
