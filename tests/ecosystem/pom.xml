@@ -13,11 +13,15 @@
   <modules>
     <module>cluster</module>
     <module>connect</module>
+    <module>debezium</module>
     <module>flink</module>
+    <module>mirrormaker</module>
+    <module>spark</module>
     <module>spring</module>
   </modules>
 
   <properties>
+    <jvm.options/>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -35,7 +39,7 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
         <configuration>
           <includes><include>**/*ST.java</include></includes>
-          <argLine>-Xmx1g</argLine>
+          <argLine>-Xmx1g ${jvm.options}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>

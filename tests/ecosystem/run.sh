@@ -5,7 +5,7 @@ set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 . "$root/bin/freshet-env.sh"
 freshet_home
-[ $# = 0 ] && set -- connect flink spring
+[ $# = 0 ] && set -- connect debezium flink mirrormaker spark spring
 kafka="$root/tests/bench/kafka"
 [ -d "$kafka/target/lib" ] || mvn -q -f "$kafka/pom.xml" package
 modules=$(IFS=,; echo "$*")

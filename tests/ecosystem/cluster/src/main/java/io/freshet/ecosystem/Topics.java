@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -28,20 +29,26 @@ public final class Topics {
     }
 
     public void create(String name, int partitions) throws ExecutionException, InterruptedException {
+        create(name, partitions, Map.of());
+    }
+
+    public void create(String name, int partitions, Map<String, String> settings)
+            throws ExecutionException, InterruptedException {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
-            admin.createTopics(List.of(new NewTopic(name, Optional.of(partitions), Optional.empty())))
+            admin.createTopics(List.of(new NewTopic(name, Optional.of(partitions), Optional.empty()).configs(settings)))
                     .all()
                     .get();
         }
     }
 
-    /** Waits until committed records have these values, in any order and each once; says what is missing or repeated. */
+    /** Waits until committed records have these values, in any order and each once. */
     public void awaitValues(String topic, Collection<String> expected) {
         await(topic + " has " + expected.size() + " values")
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(values(topic)).hasSizeGreaterThanOrEqualTo(expected.size()));
-        assertThat(values(topic)).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(values(topic).stream().sorted().toList())
+                .isEqualTo(expected.stream().sorted().toList());
     }
 
     /** Waits until there are at least {@code count} committed records. */
@@ -54,6 +61,11 @@ public final class Topics {
 
     /** The values of all committed records, partition after partition. */
     public List<String> values(String topic) {
+        return records(topic).stream().map(ConsumerRecord::value).toList();
+    }
+
+    /** All committed records, partition after partition. */
+    public List<ConsumerRecord<String, String>> records(String topic) {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers",
                 bootstrap,
@@ -61,7 +73,7 @@ public final class Topics {
                 "read_committed",
                 "allow.auto.create.topics",
                 "false");
-        List<String> values = new ArrayList<>();
+        List<ConsumerRecord<String, String>> records = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer =
                 new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
@@ -72,10 +84,10 @@ public final class Topics {
                 consumer.assign(List.of(partition));
                 consumer.seekToBeginning(List.of(partition));
                 while (consumer.position(partition) < ends.get(partition)) {
-                    consumer.poll(Duration.ofMillis(200)).forEach(found -> values.add(found.value()));
+                    consumer.poll(Duration.ofMillis(200)).forEach(records::add);
                 }
             }
         }
-        return values;
+        return records;
     }
 }

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.ecosystem;
+
+import java.nio.file.Path;
+import org.apache.spark.sql.SparkSession;
+
+/** Spark in this process, with the brokers' catalog under the name {@code freshet}. */
+final class LocalSpark {
+    private LocalSpark() {}
+
+    static SparkSession start(ThreeBrokers brokers, Path folder) {
+        SparkSession spark = SparkSession.builder()
+                .master("local[2]")
+                .config("spark.ui.enabled", "false")
+                .config("spark.driver.host", "127.0.0.1")
+                .config("spark.driver.bindAddress", "127.0.0.1")
+                .config("spark.sql.shuffle.partitions", "2")
+                .config("spark.sql.session.timeZone", "UTC")
+                .config("spark.sql.warehouse.dir", folder.toString())
+                .config("spark.sql.catalog.freshet", "org.apache.iceberg.spark.SparkCatalog")
+                .config("spark.sql.catalog.freshet.type", "rest")
+                .config("spark.sql.catalog.freshet.uri", "http://" + brokers.http() + "/iceberg")
+                .config("spark.sql.catalog.freshet.cache-enabled", "false")
+                .getOrCreate();
+        spark.sparkContext().setLogLevel("WARN");
+        return spark;
+    }
+}
