@@ -245,6 +245,31 @@ class ShareGroupIT {
         return Admin.create(Map.of("bootstrap.servers", server.bootstrap()));
     }
 
+    @Test
+    void aMemberThatTakesFewerRecordsThanABatchHasGetsThoseOfAllPartitions() throws Exception {
+        try (SmallServer server = start();
+                Admin admin = admin(server)) {
+            prepare(admin, 3);
+            produce(server, 0, 90);
+            List<String> done = new ArrayList<>();
+            try (var consumer = consumer(
+                    server,
+                    Map.of(
+                            "share.acknowledgement.mode",
+                            "explicit",
+                            "share.acquire.mode",
+                            "record_limit",
+                            "max.poll.records",
+                            "7"))) {
+                await().atMost(PATIENCE).until(() -> {
+                    done.addAll(take(consumer, record -> AcknowledgeType.ACCEPT));
+                    return done.size() >= 90;
+                });
+            }
+            assertThat(done).containsExactlyInAnyOrderElementsOf(names(0, 90));
+        }
+    }
+
     private static void prepare(Admin admin, int partitions) throws Exception {
         admin.createTopics(List.of(new NewTopic(TOPIC, partitions, (short) 1)))
                 .all()

@@ -75,7 +75,8 @@ final class ShareWiring {
         opened.add("threads of share groups", () -> Threads.stop(executor, STOP_TIMEOUT));
         this.timer = opened.add("timer of share groups", new OnDemand<>(this::newTimer, ShareWiring::close));
         this.coordination = opened.add("share coordinator", ShareCoordination.start(parts));
-        this.persister = opened.add("state of share groups", new StatePersister(this::newPersister, executor));
+        this.persister =
+                opened.add("state of share groups", new StatePersister(this::newPersister, coordination, executor));
     }
 
     private Persister newPersister() {

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -162,6 +163,13 @@ public final class ShareCoordination implements AutoCloseable {
     /** The partition of {@code __share_group_state} that keeps the state of {@code key}. */
     public int partitionFor(SharePartitionKey key) {
         return coordinator().partitionFor(key);
+    }
+
+    /** Whether this broker leads that partition. */
+    boolean isHere(SharePartitionKey key) {
+        return parts.partitions()
+                .log(new TopicPartition(Topic.SHARE_GROUP_STATE_TOPIC_NAME, partitionFor(key)))
+                .isPresent();
     }
 
     public ShareCoordinatorConfig config() {

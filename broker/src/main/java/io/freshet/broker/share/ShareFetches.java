@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
@@ -40,7 +39,6 @@ import org.apache.kafka.server.storage.log.FetchParams;
 
 /** Gives records to share consumers, and takes what they say about earlier ones in the same request. */
 final class ShareFetches {
-    private static final long NO_REPLICA_EPOCH = -1;
 
     /** A fetch that finds nothing is answered after this time at the latest: its client may ask for weeks, or be gone. */
     private static final int MAX_WAIT_MS = 10_000;
@@ -151,16 +149,12 @@ final class ShareFetches {
         if (readable.isEmpty()) {
             return CompletableFuture.completedFuture(refused);
         }
-        int mostBytes = Math.min(data.maxBytes(), maxBytes);
-        FetchParams params = new FetchParams(
-                FetchRequest.CONSUMER_REPLICA_ID,
-                NO_REPLICA_EPOCH,
+        FetchParams params = new ShareFetchParams(
                 waitMs(data),
-                Math.min(data.minBytes(), mostBytes),
-                mostBytes,
-                isolationOf(data.groupId()),
-                Optional.empty(),
-                true);
+                data.minBytes(),
+                Math.min(data.maxBytes(), maxBytes),
+                data.maxRecords(),
+                isolationOf(data.groupId()));
         return partitions
                 .manager()
                 .fetchMessages(

@@ -44,7 +44,10 @@ final class ShareLogReader implements LogReader {
         this.time = time;
     }
 
-    /** Only the first partition may exceed its limit, by one batch. What is wrong with one is the result of that one. */
+    /**
+     * Reads no more records than the consumer takes, which may be a hundredth of the bytes that it allows; Kafka rotates the order of
+     * partitions. Only the first one with records may exceed its limit, by one batch. What is wrong with one is the result of that one.
+     */
     @Override
     public CompletableFuture<LinkedHashMap<TopicIdPartition, LogReadResult>> readAsync(
             FetchParams params,
@@ -54,11 +57,15 @@ final class ShareLogReader implements LogReader {
             boolean readRemote) {
         CompletableFuture<LinkedHashMap<TopicIdPartition, LogReadResult>> all =
                 CompletableFuture.completedFuture(new LinkedHashMap<>());
-        boolean isFirst = true;
+        Budget budget = new Budget(ShareFetchParams.recordsToRead(params));
         for (TopicIdPartition id : wanted) {
-            Limits limits = new Limits(params.isolation, maxBytes.getOrDefault(id, params.maxBytes), isFirst);
-            isFirst = false;
-            CompletableFuture<LogReadResult> one = read(id, offsets.getOrDefault(id, 0L), limits)
+
+            CompletableFuture<LogReadResult> one = read(
+                            id,
+                            offsets.getOrDefault(id, 0L),
+                            maxBytes.getOrDefault(id, params.maxBytes),
+                            params.isolation,
+                            budget)
                     .exceptionally(failure -> new LogReadResult(KafkaErrors.recordCodeOf(failure)));
             all = all.thenCombine(one, (results, result) -> {
                 results.put(id, result);
@@ -68,26 +75,46 @@ final class ShareLogReader implements LogReader {
         return all;
     }
 
-    private record Limits(FetchIsolation isolation, int maxBytes, boolean minOneBatch) {}
+    private record Limits(long offsets, int maxBytes, boolean minOneBatch) {}
 
-    private CompletableFuture<LogReadResult> read(TopicIdPartition id, long offset, Limits limits) {
+    /** The records that one fetch may still read, over all its partitions. Used by the thread that begins the reads. */
+    private static final class Budget {
+        private final long records;
+        private long taken;
+
+        Budget(long records) {
+            this.records = records;
+        }
+
+        Limits take(long available, int maxBytes) {
+            Limits limits = new Limits(Math.max(0, Math.min(available, records - taken)), maxBytes, taken == 0);
+            taken += limits.offsets;
+            return limits;
+        }
+    }
+
+    private CompletableFuture<LogReadResult> read(
+            TopicIdPartition id, long offset, int maxBytes, FetchIsolation isolation, Budget budget) {
         try {
             PartitionQueries log = partitions.require(id.topicPartition(), id.topicId(), Optional.empty());
             if (offset < log.logStartOffset() || offset > log.logEndOffset()) {
                 return CompletableFuture.completedFuture(new LogReadResult(Errors.OFFSET_OUT_OF_RANGE));
             }
-            return readOn(log, offset, limits, LogFacts.endOffset(log, limits.isolation))
-                    .thenCompose(read -> result(log, offset, read, limits.isolation));
+            long end = LogFacts.endOffset(log, isolation);
+            Limits limits = budget.take(end - offset, maxBytes);
+            return readOn(log, offset, limits, Math.min(end, offset + limits.offsets), end)
+                    .thenCompose(read -> result(log, offset, read, isolation));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    /** Goes on behind offsets of which key compaction has left nothing. */
-    private static CompletableFuture<StreamRead> readOn(PartitionQueries log, long offset, Limits limits, long end) {
-        return log.read(offset, limits.maxBytes, end, limits.minOneBatch)
+    /** Goes on behind offsets of which key compaction has left nothing, beyond {@code wantedEnd} too. */
+    private static CompletableFuture<StreamRead> readOn(
+            PartitionQueries log, long offset, Limits limits, long wantedEnd, long end) {
+        return log.read(offset, limits.maxBytes, wantedEnd, limits.minOneBatch)
                 .thenCompose(read -> read.batches().isEmpty() && read.endOffset() > offset && read.endOffset() < end
-                        ? readOn(log, read.endOffset(), limits, end)
+                        ? readOn(log, read.endOffset(), limits, end, end)
                         : CompletableFuture.completedFuture(read));
     }
 

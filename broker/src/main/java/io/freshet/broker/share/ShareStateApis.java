@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** What brokers ask the share coordinator: they keep the state of the share partitions there that they lead. */
 final class ShareStateApis {
     /** The coordinator takes the caller's context and has no use for it. */
-    private static final @Nullable RequestContext NO_CONTEXT = null;
+    static final @Nullable RequestContext NO_CONTEXT = null;
 
     private ShareStateApis() {}
 

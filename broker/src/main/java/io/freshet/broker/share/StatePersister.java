@@ -23,9 +23,11 @@ import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
  */
 public final class StatePersister implements Persister, AutoCloseable {
     private final OnDemand<Persister> kafkas;
+    private final LocalStateWrites local;
     private final Executor answers;
 
-    public StatePersister(Supplier<Persister> maker, Executor answers) {
+    public StatePersister(Supplier<Persister> maker, ShareCoordination coordination, Executor answers) {
+        this.local = new LocalStateWrites(coordination);
         this.kafkas = new OnDemand<>(maker, Persister::stop);
         this.answers = answers;
     }
@@ -51,7 +53,10 @@ public final class StatePersister implements Persister, AutoCloseable {
 
     @Override
     public CompletableFuture<WriteShareGroupStateResult> writeState(WriteShareGroupStateParameters request) {
-        return ask(persister -> persister.writeState(request));
+        // Kafka's persister knows which errors pass, and finds a coordinator that has moved.
+        return ask(persister -> local.write(request.groupTopicPartitionData())
+                .thenCompose(written -> written.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> persister.writeState(request))));
     }
 
     @Override

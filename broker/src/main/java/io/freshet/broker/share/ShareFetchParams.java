@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.share;
+
+import java.util.Optional;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.server.storage.log.FetchIsolation;
+import org.apache.kafka.server.storage.log.FetchParams;
+
+/** What a share consumer asks for. Kafka's share partitions hand it on to {@link ShareLogReader}, which so learns how many records can be used. */
+final class ShareFetchParams extends FetchParams {
+    private static final long NO_REPLICA_EPOCH = -1;
+
+    private final int maxRecords;
+
+    ShareFetchParams(int waitMs, int minBytes, int maxBytes, int maxRecords, FetchIsolation isolation) {
+        super(
+                FetchRequest.CONSUMER_REPLICA_ID,
+                NO_REPLICA_EPOCH,
+                waitMs,
+                Math.min(minBytes, maxBytes),
+                maxBytes,
+                isolation,
+                Optional.empty(),
+                true);
+        this.maxRecords = maxRecords;
+    }
+
+    /** How many records are worth reading. A fetch that waits for a least number of bytes has to see all that there are. */
+    static long recordsToRead(FetchParams params) {
+        return params instanceof ShareFetchParams share && params.minBytes <= 1
+                ? Math.max(1, share.maxRecords)
+                : Long.MAX_VALUE;
+    }
+}
