@@ -16,8 +16,11 @@ import java.util.ArrayDeque;
  * Messages are byte buffers. Confined to one event loop.
  */
 final class FairWrites extends ChannelDuplexHandler {
-    /** What one connection sends before it is the others' turn: about 0.1 ms of a core. */
-    static final int TURN_BYTES = 128 << 10;
+    /** What the JDK puts into one record of TLS 1.3: 16 KiB less its padding and the type of the content. */
+    static final int TLS_RECORD_BYTES = (16 << 10) - 17;
+
+    /** What one connection sends before it is the others' turn: about 0.1 ms of a core, in whole records of TLS. */
+    static final int TURN_BYTES = 8 * TLS_RECORD_BYTES;
 
     private static final int SMALL_BYTES = 16 << 10;
     private static final int WRITABILITY_INDEX = 1;

@@ -286,6 +286,8 @@ public final class NettyKafkaServer implements KafkaServer {
                 parser.identified(security.identify(peer.get()));
             } else {
                 SslHandler handler = new SslHandler(tls, false, parts.handshakes());
+                // Of larger pieces a rest would be left, which Netty copies together with the next piece.
+                handler.setWrapDataSize(FairWrites.TLS_RECORD_BYTES);
                 handler.setHandshakeTimeoutMillis(parts.config().limits().handshakeTimeoutMs());
                 channel.pipeline().addLast(handler);
                 channel.pipeline().addLast(new TlsIdentity(parts, security, peer, parser));
