@@ -45,16 +45,18 @@ public final class RowBatch {
         converter = new RowConverter(this.table, decoders, settings.envelope() != Envelope.none);
     }
 
-    /** Says which records fit; nothing is written yet. */
+    /** Says which records fit; nothing is written yet. They must be added before the next call, which may change the columns. */
     public List<Converted> convert(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
-        return converter.convert(records);
+        List<Converted> converted = converter.convert(records);
+        if (!shape.isOf(table.table())) {
+            shape = FileShape.of(table.table());
+        }
+        return converted;
     }
 
     /** Writes the row of a record that fits; returns its digest, 0 if it may still be replaced. */
     public long add(Converted converted) {
-        if (!shape.isOf(table.table())) {
-            shape = FileShape.of(table.table());
-        }
+
         Record row = converted.row();
         List<Object> key = converted.key();
         long sizeBytes = sizeBytes(converted.record());

@@ -53,13 +53,13 @@ public abstract class Filler {
 
     /** The columns of an object. */
     public static final class OfStruct extends Filler {
-        private final StructType type;
+        private final Record empty;
         private final String path;
         private final Map<String, Integer> positions = new HashMap<>();
         private final List<Filler> fillers = new ArrayList<>();
 
         OfStruct(StructType type, String path, OtherNames names) {
-            this.type = type;
+            this.empty = GenericRecord.create(type);
             this.path = path;
             for (NestedField field : type.fields()) {
                 positions.put(field.name(), fillers.size());
@@ -77,7 +77,7 @@ public abstract class Filler {
             if (!(value instanceof Map<?, ?> fields)) {
                 throw Unfit.field(path, "is no object, and its column is one");
             }
-            Record row = GenericRecord.create(type);
+            Record row = empty.copy();
             fields.forEach((name, field) -> {
                 Integer position = positions.get(name);
                 if (position != null) {

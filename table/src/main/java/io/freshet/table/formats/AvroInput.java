@@ -91,11 +91,14 @@ final class AvroInput {
     }
 
     String readString() {
-        byte[] utf8 = readBytes();
-        String text = new String(utf8, StandardCharsets.UTF_8);
+        long length = readLong();
+        require(length);
+        int start = bytes.position();
+        bytes.position(start + (int) length);
+        String text = new String(bytes.array(), start, (int) length, StandardCharsets.UTF_8);
         if (text.indexOf(REPLACEMENT) >= 0) {
             try {
-                StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8));
+                StandardCharsets.UTF_8.newDecoder().decode(bytes.slice(start, (int) length));
             } catch (CharacterCodingException e) {
                 throw Unfit.because("It has a string that is not text in UTF-8");
             }

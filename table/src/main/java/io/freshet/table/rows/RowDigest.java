@@ -66,7 +66,14 @@ public final class RowDigest {
     /** The same for a number after its column was widened. */
     private static long of(@Nullable Object value) {
         RowDigest digest = new RowDigest();
-        if (value instanceof Record struct) {
+        // Final classes first: asking for an interface in vain is slow.
+        if (value instanceof String) {
+            digest.addBytes(value);
+        } else if (value instanceof Integer || value instanceof Long) {
+            digest.add(((Number) value).longValue());
+        } else if (value instanceof Float || value instanceof Double) {
+            digest.add(Double.doubleToLongBits(((Number) value).doubleValue()));
+        } else if (value instanceof Record struct) {
             digest.add(ofFields(struct, ""));
         } else if (value instanceof List<?> list) {
             digest.add(list.size());
@@ -81,10 +88,6 @@ public final class RowDigest {
                 sum += one.state;
             }
             digest.add(sum);
-        } else if (value instanceof Integer || value instanceof Long) {
-            digest.add(((Number) value).longValue());
-        } else if (value instanceof Float || value instanceof Double) {
-            digest.add(Double.doubleToLongBits(((Number) value).doubleValue()));
         } else if (value instanceof byte[] fixed) {
             digest.addBytes(ByteBuffer.wrap(fixed));
         } else {

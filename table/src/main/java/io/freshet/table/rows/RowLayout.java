@@ -60,8 +60,10 @@ public final class RowLayout {
     private static final long MAX_TIMESTAMP_MS = Long.MAX_VALUE / 1000;
 
     private final Schema schema;
-    private final StructType kafka;
-    private final StructType header;
+    // Empty records: a copy costs less than a new one, which looks its type up in a shared cache.
+    private final Record emptyRow;
+    private final Record emptyOrigin;
+    private final Record emptyHeader;
     private final ColumnFormat key;
     private final ColumnFormat value;
     private final String keyName;
@@ -72,11 +74,12 @@ public final class RowLayout {
         this.schema = schema;
         this.key = key;
         this.value = value;
-        kafka = schema.findType(KAFKA).asStructType();
-        header = schema.findType(KAFKA + "." + HEADERS)
+        emptyRow = GenericRecord.create(schema);
+        emptyOrigin = GenericRecord.create(schema.findType(KAFKA).asStructType());
+        emptyHeader = GenericRecord.create(schema.findType(KAFKA + "." + HEADERS)
                 .asListType()
                 .elementType()
-                .asStructType();
+                .asStructType());
         columns = Filler.of(schema.asStruct(), "", names);
         keyName = keyName(value);
         NestedField keyColumn = schema.asStruct().field(keyName);
@@ -224,14 +227,14 @@ public final class RowLayout {
 
     /** The row of {@code record} with what its key and value say. INVALID if they do not fit. */
     public Record row(ConsumerRecord<?, ?> record, @Nullable Object decodedKey, @Nullable Object decodedValue) {
-        Record from = GenericRecord.create(kafka);
+        Record from = emptyOrigin.copy();
         from.setField(PARTITION, record.partition());
         from.setField(OFFSET, record.offset());
         from.setField(TIMESTAMP, timestamp(record.timestamp()));
         from.setField(HEADERS, headers(record));
         Record row = value.hasColumns() && decodedValue != null
                 ? (Record) columns.fillPresent(requireFields(decodedValue))
-                : GenericRecord.create(schema);
+                : emptyRow.copy();
         if (!value.hasColumns()) {
             row.setField(VALUE, decodedValue);
         }
@@ -261,7 +264,7 @@ public final class RowLayout {
     private List<Record> headers(ConsumerRecord<?, ?> record) {
         List<Record> rows = new ArrayList<>();
         for (Header one : record.headers()) {
-            Record row = GenericRecord.create(header);
+            Record row = emptyHeader.copy();
             row.setField(KEY, one.key());
             row.setField(VALUE, one.value() == null ? null : ByteBuffer.wrap(one.value()));
             rows.add(row);
