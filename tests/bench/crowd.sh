@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Measures what one client feels on a secured server while others misbehave: connections that do nothing, TLS handshakes that are never
+# Measures what one client feels on a secured server while others misbehave: a producer that ignores its quota,
+# connections that do nothing, TLS handshakes that are never
 # finished, and logins with a wrong password without a pause.
 # Options by environment: IDLE (10000), UNFINISHED (200), WRONG (8, at a time), SECONDS_EACH (15), WORK (a folder, emptied).
 set -euo pipefail

@@ -155,7 +155,11 @@ public final class Bench {
             String topic = "share-" + round;
             on.createTopic(topic, 4, Map.of());
             on.fill(topic, catchUpBytes / 4);
-            note("share group reads " + (catchUpBytes >> 22) + " MiB, 4 p", kind, on.share(topic, catchUpBytes / 4));
+            on.share(topic, "warm-up", catchUpBytes / 4);
+            note(
+                    "share group reads " + (catchUpBytes >> 22) + " MiB, 4 p",
+                    kind,
+                    on.share(topic, "measured", catchUpBytes / 4));
             on.deleteTopic(topic);
         }
         if (loads.contains("catchup")) {
@@ -167,14 +171,17 @@ public final class Bench {
 
     private void measureTls(Workloads on, String kind, int round) throws Exception {
         String topic = "tls-" + round;
+        // Until the JIT compiler has got to them, the JDK's ciphers cost several times as much: both ways run once
+        // unmeasured.
+        on.createTopic(topic + "-read", 4, Map.of());
+        on.fill(topic + "-read", catchUpBytes);
+        on.catchUp(topic + "-read", 4, catchUpBytes);
+        note("TLS: catch-up of " + (catchUpBytes >> 20) + " MiB", kind, on.catchUp(topic + "-read", 4, catchUpBytes));
+        on.deleteTopic(topic + "-read");
         on.createTopic(topic, 16, Map.of());
         on.produceAtFullSpeed(topic, duration, LARGE_BATCHES);
         note("TLS: produce, 128 KiB batches, 16 p", kind, on.produceAtFullSpeed(topic, duration, LARGE_BATCHES));
         on.deleteTopic(topic);
-        on.createTopic(topic + "-read", 4, Map.of());
-        on.fill(topic + "-read", catchUpBytes);
-        note("TLS: catch-up of " + (catchUpBytes >> 20) + " MiB", kind, on.catchUp(topic + "-read", 4, catchUpBytes));
-        on.deleteTopic(topic + "-read");
     }
 
     private void note(String load, String kind, Map<String, Double> results) {

@@ -9,6 +9,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.DoubleStream;
 
 /** What a server says of itself under {@code /metrics}, at one moment. */
 final class ServerMetrics {
@@ -31,10 +32,16 @@ final class ServerMetrics {
 
     /** Sum of all lines that begin so. */
     double sum(String beginning) {
-        return lines.stream()
-                .filter(line -> line.startsWith(beginning))
-                .mapToDouble(ServerMetrics::value)
-                .sum();
+        return values(beginning).sum();
+    }
+
+    /** The greatest of them. */
+    double max(String beginning) {
+        return values(beginning).max().orElse(Double.NaN);
+    }
+
+    private DoubleStream values(String beginning) {
+        return lines.stream().filter(line -> line.startsWith(beginning)).mapToDouble(ServerMetrics::value);
     }
 
     /** A quantile of what histogram {@code name} took between {@code former} and this, in ms; linear between its bounds. */

@@ -22,25 +22,27 @@ final class ShareLoad {
 
     private final String bootstrap;
     private final String topic;
+    private final String group;
     private final long records;
     private final AtomicLong seen = new AtomicLong();
     private final AtomicLong firstAt = new AtomicLong();
     private final AtomicLong lastAt = new AtomicLong();
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
 
-    private ShareLoad(String bootstrap, String topic, long records) {
+    private ShareLoad(String bootstrap, String topic, String group, long records) {
+        this.group = group;
         this.bootstrap = bootstrap;
         this.topic = topic;
         this.records = records;
     }
 
     /** Returns when the group has got {@code records}; the seconds from its first record to its last. */
-    static double run(String bootstrap, String topic, long records) throws ExecutionException, InterruptedException {
-        readFromBeginning(bootstrap, topic);
-        return new ShareLoad(bootstrap, topic, records).run();
+    static double run(String bootstrap, String topic, String group, long records)
+            throws ExecutionException, InterruptedException {
+        readFromBeginning(bootstrap, group);
+        return new ShareLoad(bootstrap, topic, group, records).run();
     }
 
-    /** The group has the topic's name. */
     private static void readFromBeginning(String bootstrap, String group)
             throws ExecutionException, InterruptedException {
         ConfigEntry earliest = new ConfigEntry("share.auto.offset.reset", "earliest");
@@ -73,7 +75,7 @@ final class ShareLoad {
     private void consume() {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         try (KafkaShareConsumer<byte[], byte[]> consumer = new KafkaShareConsumer<>(
-                Map.of("bootstrap.servers", bootstrap, "group.id", topic),
+                Map.of("bootstrap.servers", bootstrap, "group.id", group),
                 new ByteArrayDeserializer(),
                 new ByteArrayDeserializer())) {
             consumer.subscribe(List.of(topic));

@@ -80,6 +80,24 @@ record SteadyLoad(ServerProcess server, int httpPort, TailLoad tail) {
         }
     }
 
+    /** Phases without and with {@code activity} in turn; prints each, and the ratios of their 99th percentiles. */
+    void compare(String name, Activity activity, long calmMs, int rounds) throws Exception {
+        List<Phase> calm = new ArrayList<>();
+        List<Phase> busy = new ArrayList<>();
+        System.out.println(Phase.TITLE);
+        for (int round = 0; round <= rounds; round++) {
+            calm.add(phase("calm", () -> Thread.sleep(calmMs)));
+            calm.get(round).print();
+            if (round < rounds) {
+                busy.add(phase(name, activity));
+                busy.get(round).print();
+            }
+        }
+        Phase.printRatios("acknowledgement p99 with " + name, calm, busy, phase -> phase.ack()[1]);
+        Phase.printRatios("end to end p99 with " + name, calm, busy, phase -> phase.endToEnd()[1]);
+        Phase.printRatios("produce in the server p99 with " + name, calm, busy, Phase::brokerP99Ms);
+    }
+
     /** What the load sees while {@code activity} runs. */
     Phase phase(String name, Activity activity) throws Exception {
         ServerMetrics before = ServerMetrics.of(httpPort);

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
-import io.freshet.tests.bench.SteadyLoad.Phase;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -33,35 +30,16 @@ public final class TailsBench {
             try (TailLoad load =
                     new TailLoad(server.bootstrap(), "tail", PARTITIONS, recordsPerSecond, Integer.parseInt(a[4]))) {
                 watch(httpPort, tails, phaseMs); // both sides run warm before anything counts
-                measure(new SteadyLoad(server, httpPort, load), tails, phaseMs, rounds);
+                new SteadyLoad(server, httpPort, load)
+                        .compare("tails", () -> watch(httpPort, tails, phaseMs), phaseMs, rounds);
             }
         }
     }
 
-    private static void measure(SteadyLoad load, int tails, long phaseMs, int rounds) throws Exception {
-        List<Phase> calm = new ArrayList<>();
-        List<Phase> watched = new ArrayList<>();
-        System.out.println(Phase.TITLE);
-        calm.add(load.phase("calm", () -> Thread.sleep(phaseMs)));
-        calm.get(0).print();
-        for (int round = 0; round < rounds; round++) {
-            long[] shown = new long[1];
-            watched.add(load.phase("tails", () -> shown[0] = watch(load.httpPort(), tails, phaseMs)));
-            watched.get(round).print();
-            System.out.printf(Locale.ROOT, "  %d live views showed %d records%n", tails, shown[0]);
-            calm.add(load.phase("calm", () -> Thread.sleep(phaseMs)));
-            calm.get(round + 1).print();
-        }
-        String what = " p99 with " + tails + " live views";
-        Phase.printRatios("acknowledgement" + what, calm, watched, phase -> phase.ack()[1]);
-        Phase.printRatios("end to end" + what, calm, watched, phase -> phase.endToEnd()[1]);
-        Phase.printRatios("produce in the server" + what, calm, watched, Phase::brokerP99Ms);
-    }
-
-    private static long watch(int httpPort, int tails, long phaseMs) throws Exception {
+    private static void watch(int httpPort, int tails, long phaseMs) throws Exception {
         try (LiveTails views = new LiveTails(httpPort, "tail", tails)) {
             Thread.sleep(phaseMs);
-            return views.end();
+            System.out.printf(Locale.ROOT, "  %d live views showed %d records%n", tails, views.end());
         }
     }
 }

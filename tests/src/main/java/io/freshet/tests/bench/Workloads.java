@@ -281,9 +281,9 @@ final class Workloads {
     }
 
     /** A share group reads a filled topic from the beginning until {@code bytes} have been seen: see {@link ShareLoad}. */
-    Map<String, Double> share(String topic, long bytes) throws ExecutionException, InterruptedException {
+    Map<String, Double> share(String topic, String group, long bytes) throws ExecutionException, InterruptedException {
         double cpuBefore = server.cpuSeconds();
-        double seconds = ShareLoad.run(server.bootstrap(), topic, bytes / RECORD_BYTES);
+        double seconds = ShareLoad.run(server.bootstrap(), topic, group, bytes / RECORD_BYTES);
         return Map.of(
                 "records/s", bytes / RECORD_BYTES / seconds, CPU, (server.cpuSeconds() - cpuBefore) / (bytes / GIB));
     }

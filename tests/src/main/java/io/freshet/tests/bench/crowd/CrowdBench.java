@@ -16,7 +16,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Measures how long one client's records take to be acknowledged, alone and beside a crowd: connections that do nothing, handshakes that
+ * Measures how long one client's records take to be acknowledged, alone and beside a crowd: a producer that ignores its quota,
+ * connections that do nothing, handshakes that
  * are never finished, and logins with a wrong password without a pause. Started by {@code tests/bench/crowd.sh}.
  */
 public final class CrowdBench {
@@ -43,8 +44,19 @@ public final class CrowdBench {
         client.put("linger.ms", "0");
         Door door = new Door(a[0], client);
         CrowdBench bench = new CrowdBench(client, Integer.parseInt(a[5]));
+        bench.warmUpCiphers();
+        bench.phase("warm-up");
         bench.phase("warm-up");
         bench.calmMs = bench.phase("alone");
+        try (Flood flood = new Flood(client)) {
+            bench.phase("a producer that ignores its quota begins");
+            double before = flood.quotaSeconds();
+            bench.phase("it goes on");
+            System.out.printf(
+                    Locale.ROOT,
+                    "  it wrote %.2f times its quota%n",
+                    (flood.quotaSeconds() - before) / Integer.parseInt(a[5]));
+        }
         try (Crowd idle = Crowd.idle(door, Integer.parseInt(a[2]))) {
             bench.phase(idle.toString());
             try (Crowd halfOpen = Crowd.unfinished(door, Integer.parseInt(a[3]))) {
@@ -59,6 +71,15 @@ public final class CrowdBench {
         bench.phase("alone again");
         bench.producer.close();
         System.exit(0);
+    }
+
+    /** Until the JIT compiler has got to them, the JDK's ciphers cost several times as much, here and in the server. */
+    private void warmUpCiphers() {
+        long end = System.nanoTime() + 3 * phaseNanos;
+        while (System.nanoTime() < end) {
+            producer.send(new ProducerRecord<>("warm-up", new byte[RECORD_BYTES]));
+        }
+        producer.flush();
     }
 
     /** Sends a record every 20 ms, the next when the last is acknowledged; returns and prints the 99th percentile. */

@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# Measures how fresh many tables are, then the latencies of a steady load without and with a table of its topic, and their ratios.
+# Options by environment: TABLES (50), TAIL_RATE (2 MiB/s), SECONDS_EACH (15), ROUNDS (3), WORK (a folder with room for the data).
+set -euo pipefail
+root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
+work=${WORK:-$root/tests/target/tables}
+. "$root/bin/freshet-env.sh"
+freshet_home
+if [ ! -f "$root/tests/target/bench.cp" ] || [ -z "${NO_BUILD:-}" ]; then
+  (cd "$root" && mvn -q -Dquick -DskipTests -pl tests -am compile dependency:build-classpath -Dmdep.outputFile="$root/tests/target/bench.cp" -Dmdep.includeScope=runtime)
+fi
+rm -rf "$work"
+exec "$JAVA" -Xmx512m -cp "$root/tests/target/classes:$(cat "$root/tests/target/bench.cp")" \
+  -Dlog4j2.configurationFile="$root/config/tools-log4j2.properties" \
+  io.freshet.tests.bench.TablesBench "$FRESHET_DIST" "$work" "${TABLES:-50}" "${TAIL_RATE:-2}" "${SECONDS_EACH:-15}" "${ROUNDS:-3}"
