@@ -353,6 +353,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ReferenceEquality:ERROR -Xep:MissingOverride:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:DefaultCharset:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:WaitNotInLoop:ERROR -Xep:ClassCanBeStatic:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:OperatorPrecedence:ERROR -Xep:JdkObsolete:ERROR</arg>
+                <!-- The compiler ends before a second JIT compiler has paid for itself. -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
