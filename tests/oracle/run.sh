@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the tests that Apache Kafka publishes against our brokers and counts them by Kafka's module. Without arguments: the classes of
-# classes.txt, which takes about an hour. Arguments are classes or Class#method. TRY_EXCLUDED=true runs those of excluded-tests.txt too:
+# classes.txt, which takes one to two hours. Arguments are classes or Class#method. TRY_EXCLUDED=true runs those of excluded-tests.txt too:
 # one that passes fails the run.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
