@@ -22,7 +22,7 @@ public final class TablesBench {
     private static final int PARTITIONS = 16;
     private static final int RECORDS_PER_MIB = 1024;
     private static final int LINGER_MS = 5;
-    private static final int WARM_UP_PHASES = 6;
+    private static final int WARM_UP_PHASES = 2;
     private static final long LAG_MS = 10_000;
     private static final long RECORD_PERIOD_MS = 50;
     private static final String FRESHNESS = "freshet_table_event_to_visible_seconds";
