@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.ecosystem;
 
-import static org.awaitility.Awaitility.await;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.serialization.SimpleStringSchema;
 import org.apache.flink.configuration.CheckpointingOptions;
@@ -46,17 +43,21 @@ class FlinkST {
                 numbers.awaitMore(1_000);
                 int before = topics.values("out").size();
                 topics.awaitCount("out", before + 1_000);
-                first.cancel().get(60, TimeUnit.SECONDS);
-                await("the job ends")
-                        .atMost(Duration.ofSeconds(60))
-                        .until(() -> first.getJobStatus().get() == JobStatus.CANCELED);
+                cancel(first);
                 JobClient second = copy(brokers.bootstrap(), Optional.of(lastCheckpoint()));
                 numbers.awaitMore(1_000);
                 List<String> written = numbers.stop();
                 topics.awaitValues("out", written);
-                second.cancel().get(60, TimeUnit.SECONDS);
+                cancel(second);
             }
         }
+    }
+
+    /** The local cluster ends with its job, and answers no question about it afterwards. */
+    private static void cancel(JobClient job) throws Exception {
+        var ended = job.getJobExecutionResult().handle((result, cancelled) -> true);
+        job.cancel();
+        ended.get(60, TimeUnit.SECONDS);
     }
 
     private JobClient copy(String bootstrap, Optional<Path> checkpoint) throws Exception {
