@@ -30,9 +30,18 @@ public interface ListenerSecurity {
 
     SecurityProtocol protocol();
 
+    default boolean hasTls() {
+        return protocol() == SecurityProtocol.SSL || protocol() == SecurityProtocol.SASL_SSL;
+    }
+
     /** This server's end of TLS with one client; null on a listener without TLS. */
     @Nullable
     SSLEngine newTlsEngine(InetAddress client, int port);
+
+    /** What serves clients of TLS 1.3 instead of {@link #newTlsEngine}; null if nothing does. */
+    default @Nullable NativeTls nativeTls() {
+        return null;
+    }
 
     /** Who a client is that does not log in: by its certificate, if it has shown one. Called once for each connection. */
     KafkaPrincipal identify(Peer peer);

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.broker.authentication.ListenerSecurities;
 import io.freshet.broker.server.WalDevices;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Clock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -21,8 +23,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -128,6 +134,35 @@ class TlsListenersIT {
                 }
                 assertThat(lastBytes).as(listener).hasSize(20).isSorted().endsWith(19);
             }
+        }
+    }
+
+    @Test
+    void aCipherSuiteThatBoringSslLacksIsServed() throws Exception {
+        Map<String, Object> settings = client("PKCS");
+        settings.put("ssl.enabled.protocols", "TLSv1.2");
+        settings.put("ssl.cipher.suites", "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384");
+
+        assertThat(clusterId(settings)).isNotEmpty();
+    }
+
+    @Test
+    void boringSslServesOnlyWhereItKeepsToTheSettings() {
+        assertThat(isNative("ssl.client.auth", "none")).isTrue();
+        assertThat(isNative("ssl.client.auth", "requested")).isFalse();
+        assertThat(isNative("ssl.client.auth", "required")).isFalse();
+        assertThat(isNative("ssl.enabled.protocols", "TLSv1.2")).isFalse();
+        assertThat(isNative("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384")).isFalse();
+        assertThat(isNative("ssl.provider", "SunJSSE")).isFalse();
+    }
+
+    private static boolean isNative(String key, String value) {
+        Map<String, String> values = new HashMap<>(Map.of(key, value));
+        store(values, "", "PKCS12", folder.resolve("keys/server.p12"));
+        AbstractConfig config = new AbstractConfig(BrokerSecurityConfigs.CONFIG_DEF, values, false);
+        List<Endpoint> listeners = List.of(new Endpoint("SSL", SecurityProtocol.SSL, "127.0.0.1", 0));
+        try (ListenerSecurities securities = ListenerSecurities.open(config, listeners, null, Clock.system())) {
+            return securities.of("SSL").nativeTls() != null;
         }
     }
 

@@ -51,6 +51,7 @@ public final class ListenerSecurities implements AutoCloseable {
         if (protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL) {
             tls = TlsKeys.open(name, values, hasSasl ? ListenerValues.ownClientAuth(config, name) : null, clock);
             keys.add(tls);
+            tls.preferNative();
         }
         SaslServers sasl = null;
         if (hasSasl) {

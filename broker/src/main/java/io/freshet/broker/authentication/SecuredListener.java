@@ -2,6 +2,7 @@
 package io.freshet.broker.authentication;
 
 import io.freshet.protocol.ListenerSecurity;
+import io.freshet.protocol.NativeTls;
 import io.freshet.protocol.SaslMechanisms;
 import java.net.InetAddress;
 import javax.net.ssl.SSLEngine;
@@ -34,6 +35,11 @@ final class SecuredListener implements ListenerSecurity {
     @Override
     public @Nullable SSLEngine newTlsEngine(InetAddress client, int port) {
         return keys == null ? null : keys.newEngine(client, port);
+    }
+
+    @Override
+    public @Nullable NativeTls nativeTls() {
+        return keys == null ? null : keys.nativeTls();
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.freshet.broker.authentication;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.protocol.NativeTls;
 import java.net.InetAddress;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
@@ -37,6 +38,8 @@ final class TlsKeys implements AutoCloseable {
     private final @Nullable String clientAuth;
     private final Clock clock;
     private volatile SslFactory factory;
+    private volatile @Nullable NativeTls nativeTls;
+    private volatile boolean prefersNative;
     private String told = "";
 
     private TlsKeys(
@@ -95,6 +98,17 @@ final class TlsKeys implements AutoCloseable {
         return factory.createSslEngine(client.getHostAddress(), port);
     }
 
+    /** Has {@link #nativeTls} made of these keys, and of those that follow them. */
+    void preferNative() {
+        prefersNative = true;
+        nativeTls = NativeKeys.of(listener, factory.sslEngineFactory(), values);
+    }
+
+    @Nullable
+    NativeTls nativeTls() {
+        return nativeTls;
+    }
+
     /** Uses files that have changed since they were read, if they can be used. Reads files. */
     void refresh() {
         SslFactory present = factory;
@@ -102,6 +116,9 @@ final class TlsKeys implements AutoCloseable {
             if (present.sslEngineFactory().shouldBeRebuilt(withClientAuth())) {
                 present.validateReconfiguration(Map.of());
                 factory = load(values, clientAuth);
+                if (prefersNative) {
+                    preferNative();
+                }
                 told = "";
                 LOG.info("Listener {} uses its new certificates from now on", listener);
             }

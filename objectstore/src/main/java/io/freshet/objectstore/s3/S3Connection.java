@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Threads;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslProvider;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -112,6 +113,7 @@ final class S3Connection implements AutoCloseable {
                 .readTimeout(timeout.plusSeconds(settings.partSizeBytes() >> 20))
                 .writeTimeout(timeout)
                 .tcpKeepAlive(true)
+                .sslProvider(SslProvider.JDK) // else the SDK would take the listeners' BoringSSL
                 .eventLoopGroup(SdkEventLoopGroup.create(eventLoops, NioSocketChannel::new));
     }
 

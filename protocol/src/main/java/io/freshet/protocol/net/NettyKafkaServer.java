@@ -49,7 +49,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,7 +123,17 @@ public final class NettyKafkaServer implements KafkaServer {
                 Threads.pool("freshet-handshakes", Runtime.getRuntime().availableProcessors(), HANDSHAKES_WAITING);
         NettyKafkaServer server = new NettyKafkaServer(
                 new ServerParts(
-                        config, handler, apis, memory, counts, new ConnectionRates(), metrics, clock, log, handshakes),
+                        config,
+                        handler,
+                        apis,
+                        memory,
+                        counts,
+                        new ConnectionRates(),
+                        new FailedLogins(),
+                        metrics,
+                        clock,
+                        log,
+                        handshakes),
                 handshakes);
         try {
             config.listeners().forEach(server::bind);
@@ -280,16 +289,11 @@ public final class NettyKafkaServer implements KafkaServer {
             SaslLogin login = mechanisms == null ? null : new SaslLogin(parts, mechanisms, peer, parser, reader);
             KafkaConnection connection = new KafkaConnection(parts, channel, reader, parser, id, login);
             hook.connection = connection;
-            SSLEngine tls = security.newTlsEngine(client.getAddress(), client.getPort());
-            if (tls == null) {
+            if (!security.hasTls()) {
                 channel.config().setRecvByteBufAllocator(new FrameReceiveAllocator(reader));
                 parser.identified(security.identify(peer.get()));
             } else {
-                SslHandler handler = new SslHandler(tls, false, parts.handshakes());
-                // Of larger pieces a rest would be left, which Netty copies together with the next piece.
-                handler.setWrapDataSize(FairWrites.TLS_RECORD_BYTES);
-                handler.setHandshakeTimeoutMillis(parts.config().limits().handshakeTimeoutMs());
-                channel.pipeline().addLast(handler);
+                channel.pipeline().addLast(new TlsChoice(parts, security, client));
                 channel.pipeline().addLast(new TlsIdentity(parts, security, peer, parser));
             }
             channel.pipeline().addLast(new FairWrites(parts.config().sockets().writeHighWaterBytes()));

@@ -210,7 +210,12 @@ final class SaslLogin {
         parts.log()
                 .warn("Login from " + request.clientAddress() + " on listener " + request.listenerName() + " refused: "
                         + why);
-        connection.executeLater(mechanisms.failureDelayMs(), () -> {
+        long delayMs = parts.failedLogins()
+                .delayMs(
+                        request.clientAddress(),
+                        mechanisms.failureDelayMs(),
+                        parts.clock().nanoTime());
+        connection.executeLater(delayMs, () -> {
             if (request.context() instanceof TokenContext) {
                 request.disconnect("a login without room for an error failed");
             } else {

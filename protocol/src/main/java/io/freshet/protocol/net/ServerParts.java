@@ -19,6 +19,7 @@ record ServerParts(
         RequestMemory memory,
         ConnectionCounts counts,
         ConnectionRates rates,
+        FailedLogins failedLogins,
         NetworkMetrics metrics,
         Clock clock,
         RateLimitedLog log,

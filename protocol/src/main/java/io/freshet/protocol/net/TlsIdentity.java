@@ -10,6 +10,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.nio.channels.ClosedChannelException;
+import java.util.Locale;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
@@ -18,6 +19,8 @@ import javax.net.ssl.SSLException;
  * is no connection. Confined to one event loop.
  */
 final class TlsIdentity extends ChannelInboundHandlerAdapter {
+    static final String TOO_LATE = "the client did not end its handshake in time";
+
     private final ServerParts parts;
     private final ListenerSecurity security;
     private final Supplier<Peer> peer;
@@ -67,10 +70,11 @@ final class TlsIdentity extends ChannelInboundHandlerAdapter {
             return "the client speaks without TLS; it needs security.protocol=SSL or SASL_SSL";
         }
         if (cause instanceof SslHandshakeTimeoutException) {
-            return "the client did not end its handshake in time";
+            return TOO_LATE;
         }
         String message = String.valueOf(cause.getMessage());
-        if (message.contains("certificate_unknown") || message.contains("unknown_ca") || message.contains("bad_cert")) {
+        String alert = message.toLowerCase(Locale.ROOT); // BoringSSL writes capitals
+        if (alert.contains("certificate_unknown") || alert.contains("unknown_ca") || alert.contains("bad_cert")) {
             return message
                     + "; the client does not trust this server's certificate, or connects by a name that is not in it";
         }

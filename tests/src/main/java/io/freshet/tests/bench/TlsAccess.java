@@ -63,6 +63,8 @@ final class TlsAccess {
         return Map.of(
                 "security.protocol",
                 "SSL",
+                "ssl.cipher.suites",
+                "TLS_AES_256_GCM_SHA384",
                 "ssl.truststore.type",
                 "PKCS12",
                 "ssl.truststore.location",

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.protocol.net;
+
+import static java.util.Objects.requireNonNull;
+
+import io.freshet.protocol.ListenerSecurity;
+import io.freshet.protocol.NativeTls;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits for a client's hello, and then gives its place to the handler that speaks TLS with it. BoringSSL lacks cipher suites of TLS 1.2
+ * that the JDK has, so it serves only clients of TLS 1.3. Confined to one event loop.
+ */
+final class TlsChoice extends ByteToMessageDecoder {
+    private final ServerParts parts;
+    private final ListenerSecurity security;
+    private final InetSocketAddress client;
+    private final long beganNanos;
+    private @Nullable Future<?> timeout;
+
+    TlsChoice(ServerParts parts, ListenerSecurity security, InetSocketAddress client) {
+        this.parts = parts;
+        this.security = security;
+        this.client = client;
+        this.beganNanos = parts.clock().nanoTime();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        timeout = ctx.executor()
+                .schedule(() -> fail(ctx, new SSLException(TlsIdentity.TOO_LATE)), leftMs(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext ctx) {
+        requireNonNull(timeout).cancel(false);
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf received, List<Object> decoded) {
+        if (ClientHello.isIncomplete(received) || !ctx.channel().isActive()) {
+            return;
+        }
+        NativeTls fast = security.nativeTls();
+        SslHandler handler = fast != null && ClientHello.offersTls13(received)
+                ? fast.newHandler(ctx.alloc(), parts.handshakes())
+                : new SslHandler(
+                        requireNonNull(security.newTlsEngine(client.getAddress(), client.getPort())),
+                        parts.handshakes());
+        // Of larger pieces a rest would be left, which Netty copies together with the next piece.
+        handler.setWrapDataSize(FairWrites.TLS_RECORD_BYTES);
+        handler.setHandshakeTimeoutMillis(leftMs());
+        ctx.pipeline().replace(this, null, handler);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) throws Exception {
+        if (requireNonNull(timeout).cancel(false)) {
+            fail(ctx, new ClosedChannelException());
+        }
+        super.channelInactive(ctx);
+    }
+
+    private static void fail(ChannelHandlerContext ctx, Throwable cause) {
+        ctx.fireUserEventTriggered(new SslHandshakeCompletionEvent(cause));
+        ctx.close();
+    }
+
+    private long leftMs() {
+        long usedMs = TimeUnit.NANOSECONDS.toMillis(parts.clock().nanoTime() - beganNanos);
+        return Math.max(1, parts.config().limits().handshakeTimeoutMs() - usedMs);
+    }
+}
