@@ -9,6 +9,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.image.ConfigurationsImage;
 import org.apache.kafka.metadata.KafkaConfigSchema;
 import org.apache.kafka.server.config.ReplicationConfigs;
@@ -123,6 +125,16 @@ public final class BrokerConfigs {
         return staticConfigs.containsKey(ServerLogConfigs.NUM_PARTITIONS_CONFIG)
                 ? values.getInt(ServerLogConfigs.NUM_PARTITIONS_CONFIG)
                 : null;
+    }
+
+    /** How many partitions {@code topic} asks for; this node's default if it does not say. */
+    int partitionCount(CreatableTopic topic) {
+        if (!topic.assignments().isEmpty()) {
+            return topic.assignments().size();
+        }
+        return topic.numPartitions() == CreateTopicsRequest.NO_NUM_PARTITIONS
+                ? values.getInt(ServerLogConfigs.NUM_PARTITIONS_CONFIG)
+                : topic.numPartitions();
     }
 
     /** Replication factor of a topic made without one; empty leaves it to the controller. */

@@ -57,6 +57,7 @@ final class DeleteTopicsHandler implements RequestHandler {
         }
         Deletion deletion = new Deletion(request);
         deletion.read(((DeleteTopicsRequest) request.body()).data());
+        deletion.keepToQuota(request);
         if (deletion.nameById.isEmpty()) {
             request.respond(deletion.answer());
             return;
@@ -100,6 +101,15 @@ final class DeleteTopicsHandler implements RequestHandler {
             repeatedIds.forEach(id -> refuse(null, id, Errors.INVALID_REQUEST, "Duplicate topic id."));
             ids.forEach(this::resolveId);
             names.forEach(this::resolveName);
+        }
+
+        void keepToQuota(KafkaRequest request) {
+            new LinkedHashMap<>(nameById).forEach((id, name) -> {
+                if (!request.mayChangePartitions(cache.numPartitions(name).orElse(0))) {
+                    nameById.remove(id);
+                    add(name, id, new ApiError(Errors.THROTTLING_QUOTA_EXCEEDED));
+                }
+            });
         }
 
         private void readName(String name) {

@@ -184,7 +184,7 @@ final class MetadataHandler implements RequestHandler {
         if (!Topic.isValid(topic)) {
             return error(Errors.INVALID_TOPIC_EXCEPTION, topic);
         }
-        if (mayCreate && autoCreation.create(topic)) {
+        if (mayCreate && autoCreation.create(topic, request)) {
             Audit.changed(request, "asked for topic " + topic + ", which is created");
         }
         return error(Errors.UNKNOWN_TOPIC_OR_PARTITION, topic);

@@ -29,14 +29,21 @@ import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.metadata.MetadataCache;
 
-/** Creating topics and adding partitions: what names one topic twice is refused here, the rest goes to the controller. */
+/** Creating topics and adding partitions: doubled names, missing rights and what is beyond a quota are refused here, the rest goes to the controller. */
 final class TopicApis {
+    private static final Errors THROTTLED = Errors.THROTTLING_QUOTA_EXCEEDED;
+
     private final ClusterController controller;
+    private final MetadataCache cache;
+    private final BrokerConfigs configs;
     private final Rights rights;
 
-    TopicApis(ClusterController controller, Rights rights) {
+    TopicApis(ClusterController controller, MetadataCache cache, BrokerConfigs configs, Rights rights) {
         this.controller = controller;
+        this.cache = cache;
+        this.configs = configs;
         this.rights = rights;
     }
 
@@ -61,6 +68,13 @@ final class TopicApis {
                     .forEach(name -> refused.add(refusedTopic(name, "Authorization failed.")
                             .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())));
         }
+        refuse(
+                        names.once,
+                        name -> body.validateOnly()
+                                || request.mayChangePartitions(
+                                        newPartitions(body.topics().find(name))))
+                .forEach(name ->
+                        refused.add(refusedTopic(name, THROTTLED.message()).setErrorCode(THROTTLED.code())));
         Set<String> describable = new HashSet<>(names.once);
         describable.removeIf(name -> !rights.shows(request, AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, name));
         CreateTopicsRequestData accepted = body.duplicate();
@@ -74,6 +88,16 @@ final class TopicApis {
             response.topics().addAll(refused);
             return new CreateTopicsResponse(response);
         });
+    }
+
+    private int newPartitions(CreatableTopic topic) {
+        return cache.contains(topic.name()) ? 0 : configs.partitionCount(topic);
+    }
+
+    private int newPartitions(CreatePartitionsTopic topic) {
+        return cache.numPartitions(topic.name())
+                .map(present -> Math.max(present, topic.count()) - present)
+                .orElse(0);
     }
 
     /** Takes the names out that are not {@code allowed}, and returns them. */
@@ -95,6 +119,11 @@ final class TopicApis {
         Duplicates names = Duplicates.of(
                 body.topics().stream().map(CreatePartitionsTopic::name).toList());
         List<String> unauthorized = refuse(names.once, rights.topics(request, AclOperation.ALTER));
+        List<String> throttled = refuse(
+                names.once,
+                name -> body.validateOnly()
+                        || request.mayChangePartitions(
+                                newPartitions(body.topics().find(name))));
         List<CreatePartitionsTopic> accepted = body.topics().stream()
                 .filter(topic -> names.once.contains(topic.name()))
                 .toList();
@@ -112,6 +141,8 @@ final class TopicApis {
             unauthorized.forEach(name -> results.add(new CreatePartitionsTopicResult()
                     .setName(name)
                     .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())));
+            throttled.forEach(name ->
+                    results.add(new CreatePartitionsTopicResult().setName(name).setErrorCode(THROTTLED.code())));
             return new CreatePartitionsResponse(new CreatePartitionsResponseData().setResults(results));
         });
     }

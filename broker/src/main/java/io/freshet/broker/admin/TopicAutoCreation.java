@@ -5,6 +5,7 @@ import io.freshet.broker.group.GroupCoordination;
 import io.freshet.broker.share.ShareCoordination;
 import io.freshet.broker.transaction.TransactionSettings;
 import io.freshet.metadata.ClusterController;
+import io.freshet.protocol.KafkaRequest;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,6 +86,13 @@ public final class TopicAutoCreation {
             report(topic, response, error);
         });
         return true;
+    }
+
+    /** The same for a client, if its quota has room for the partitions. */
+    boolean create(String topic, KafkaRequest asker) {
+        return !inFlight.contains(topic)
+                && asker.mayChangePartitions(configs.partitionCount(creatable(topic)))
+                && create(topic);
     }
 
     private static void report(String topic, @Nullable CreateTopicsResponseData response, @Nullable Throwable error) {

@@ -34,6 +34,7 @@ final class OwnMeters {
                         freshet_network_listener_connections | listener | the same by listener
                         freshet_network_errors_total | reason | refused or broken connections, and requests that failed
                         freshet_network_logins_total | outcome | logins by SASL: accepted, refused, renewed, renewal_refused, expired
+                        freshet_network_throttled_seconds_total | | pauses of connections whose clients are beyond a quota
                         freshet_network_request_memory_bytes | | bytes of requests that are being read or not answered yet
                         freshet_network_request_memory_waiting | | connections that wait for such memory
                         freshet_network_loop_delay_seconds | | how late event loops come to what is due, as a histogram

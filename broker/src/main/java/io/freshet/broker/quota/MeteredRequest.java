@@ -3,6 +3,7 @@ package io.freshet.broker.quota;
 
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.protocol.KafkaRequest;
+import io.micrometer.core.instrument.Counter;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -34,13 +35,15 @@ final class MeteredRequest implements KafkaRequest {
 
     private final KafkaRequest request;
     private final UsageMeters meters;
+    private final Counter pausedSeconds;
     private final Session session;
     private final long producedBytes;
     private final long beganNanos;
     private final ControllerMutationQuota mutations;
     private volatile long threadNanos = -1;
 
-    MeteredRequest(KafkaRequest request, UsageMeters meters) {
+    MeteredRequest(KafkaRequest request, UsageMeters meters, Counter pausedSeconds) {
+        this.pausedSeconds = pausedSeconds;
         this.request = request;
         this.meters = meters;
         this.session = new Session(request.principal(), request.clientAddress());
@@ -87,19 +90,24 @@ final class MeteredRequest implements KafkaRequest {
         return bytes;
     }
 
-    /** Whether the request may go on; if not, it is answered. */
-    boolean mayBegin() {
+    /** Makes a fetch ask for no more than its quota allows. */
+    void limitFetch() {
         if (request.body() instanceof FetchRequest fetch) {
             fetch.data().setMaxBytes(limited(fetch.data().maxBytes()));
         } else if (request.body() instanceof ShareFetchRequest fetch) {
             fetch.data().setMaxBytes(limited(fetch.data().maxBytes()));
         }
+    }
+
+    @Override
+    public boolean mayChangePartitions(int count) {
         try {
-            mutations.record(Mutations.count(request.body()));
+            if (count > 0) {
+                mutations.record(count);
+            }
             return true;
         } catch (ThrottlingQuotaExceededException e) {
-            request.respond(request.body().getErrorResponse(e.throttleTimeMs(), e));
-            return false;
+            return false; // the answer will say for how long
         }
     }
 
@@ -137,7 +145,7 @@ final class MeteredRequest implements KafkaRequest {
         int pauseMs = pauseMs(bytesOf(response));
         if (pauseMs > 0) {
             response.maybeSetThrottleTimeMs(pauseMs);
-            request.pause(pauseMs);
+            throttle(pauseMs);
         }
         request.respond(response);
     }
@@ -146,9 +154,14 @@ final class MeteredRequest implements KafkaRequest {
     public void respondNothing(CompletableFuture<?> effect) {
         int pauseMs = pauseMs(0);
         if (pauseMs > 0) {
-            request.pause(pauseMs);
+            throttle(pauseMs);
         }
         request.respondNothing(effect);
+    }
+
+    private void throttle(int pauseMs) {
+        pausedSeconds.increment(pauseMs / 1000.0);
+        request.pause(pauseMs);
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.freshet.broker.quota;
 
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -14,8 +16,10 @@ public final class QuotaGate implements RequestHandler {
 
     private final ClientQuotas quotas;
     private final RequestHandler next;
+    private final Counter pausedSeconds;
 
-    public QuotaGate(ClientQuotas quotas, RequestHandler next) {
+    public QuotaGate(ClientQuotas quotas, MeterRegistry registry, RequestHandler next) {
+        this.pausedSeconds = registry.counter("freshet.network.throttled.seconds");
         this.quotas = quotas;
         this.next = next;
     }
@@ -27,10 +31,9 @@ public final class QuotaGate implements RequestHandler {
             next.handle(request);
             return;
         }
-        MeteredRequest metered = new MeteredRequest(request, meters);
-        if (metered.mayBegin()) {
-            next.handle(metered);
-            metered.handled();
-        }
+        MeteredRequest metered = new MeteredRequest(request, meters, pausedSeconds);
+        metered.limitFetch();
+        next.handle(metered);
+        metered.handled();
     }
 }

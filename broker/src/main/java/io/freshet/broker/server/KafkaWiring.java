@@ -140,7 +140,7 @@ final class KafkaWiring {
                 new ClientQuotas(
                         config.kafka(), opened.add("quota metrics", new Metrics()), new KafkaTime(runtime.clock())));
         quotas.follow(metadata);
-        return new QuotaGate(quotas, router);
+        return new QuotaGate(quotas, runtime.meters(), router);
     }
 
     /** Opens every partition that this broker owns, then the coordinators over them, and waits until all can serve. Returns the partitions. */

@@ -7,13 +7,13 @@ import io.freshet.broker.fake.ControlFixture;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.partition.PartitionFixture;
 import io.freshet.protocol.KafkaRequest;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -21,10 +21,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.metadata.ClientQuotaRecord;
 import org.apache.kafka.common.metadata.ClientQuotaRecord.EntityData;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.CreateTopicsRequest;
-import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.utils.Time;
@@ -38,7 +35,8 @@ class QuotaGateTest {
     private final ClientQuotas quotas =
             new ClientQuotas(new AbstractConfig(QuotaConfig.CONFIG_DEF, Map.of()), metrics, Time.SYSTEM);
     private final List<KafkaRequest> handled = new ArrayList<>();
-    private final QuotaGate gate = new QuotaGate(quotas, request -> {
+    private final MeterRegistry registry = new SimpleMeterRegistry();
+    private final QuotaGate gate = new QuotaGate(quotas, registry, request -> {
         handled.add(request);
         if (request.body() instanceof ProduceRequest) {
             request.respond(new ProduceResponse(new ProduceResponseData()));
@@ -66,6 +64,8 @@ class QuotaGateTest {
         set("producer_byte_rate", 10, Map.of("user", "<default>"));
         FakeRequest first = send(produce());
         assertThat(first.pausedMs()).isPositive();
+        assertThat(registry.get("freshet.network.throttled.seconds").counter().count())
+                .isEqualTo(first.pausedMs() / 1000.0);
         assertThat(first.answer(ProduceResponse.class).throttleTimeMs()).isEqualTo((int) first.pausedMs());
 
         set("producer_byte_rate", 1e9, Map.of("user", "<default>"));
@@ -77,19 +77,6 @@ class QuotaGateTest {
         set("producer_byte_rate", 10, Map.of("client-id", "somebody-else"));
         quotas.follow(broker.cluster);
         assertThat(send(produce()).pausedMs()).isZero();
-    }
-
-    @Test
-    void topicsBeyondTheQuotaOfChangesAreRefused() {
-        quotas.follow(broker.cluster);
-        set("controller_mutation_rate", 0.1, Map.of("user", "<default>"));
-        send(createTopic(100));
-        assertThat(handled).hasSize(1);
-        FakeRequest refused = send(createTopic(1));
-        assertThat(handled).hasSize(1);
-        CreateTopicsResponse answer = refused.answer(CreateTopicsResponse.class);
-        assertThat(answer.errorCounts()).containsKey(Errors.THROTTLING_QUOTA_EXCEEDED);
-        assertThat(answer.throttleTimeMs()).isPositive();
     }
 
     private void set(String name, double value, Map<String, String> entity) {
@@ -116,15 +103,5 @@ class QuotaGateTest {
                         .setName("t")
                         .setPartitionData(List.of(new PartitionProduceData().setRecords(PartitionFixture.plain(100)))));
         return new ProduceRequest(data, (short) 12);
-    }
-
-    private static CreateTopicsRequest createTopic(int partitions) {
-        CreateTopicsRequestData data = new CreateTopicsRequestData();
-        data.topics()
-                .add(new CreatableTopic()
-                        .setName("t")
-                        .setNumPartitions(partitions)
-                        .setReplicationFactor((short) 1));
-        return new CreateTopicsRequest.Builder(data).build((short) 7);
     }
 }
