@@ -10,6 +10,7 @@ import io.freshet.table.commit.CommitStream;
 import io.freshet.table.commit.History;
 import io.freshet.table.commit.PartitionProgress;
 import io.freshet.table.commit.ProgressChange;
+import io.freshet.table.commit.RightOfWay;
 import io.freshet.table.commit.StreamHead;
 import io.freshet.table.commit.TableChange;
 import io.freshet.table.commit.TablePosition;
@@ -52,6 +53,7 @@ public final class Publisher {
     private final Randomness randomness;
     private final CommitStream stream;
     private final History history;
+    private final RightOfWay corrections;
     private final DeadLetters deadLetters;
     private final String writer;
 
@@ -70,6 +72,7 @@ public final class Publisher {
         this.randomness = randomness;
         stream = new CommitStream(table);
         history = new History(table);
+        corrections = new RightOfWay(table);
         deadLetters = new DeadLetters(letters);
         writer = randomness.nextUuid().toString();
     }
@@ -98,6 +101,10 @@ public final class Publisher {
         boolean isDone = false;
         while (!isDone) {
             try {
+                if (corrections.isAsked()) {
+                    corrections.give(clock, isStopped);
+                    position = stream.read();
+                }
                 settle(position, epoch);
                 Map<Integer, PartitionProgress> from = beginning(topic, position);
                 Round round = new Round(

@@ -33,13 +33,17 @@ final class PublishedTopic {
     }
 
     List<CommitReport> publish(Warehouse warehouse) {
+        return publish(warehouse, Clock.system());
+    }
+
+    List<CommitReport> publish(Warehouse warehouse, Clock clock) {
         List<CommitReport> commits = new ArrayList<>();
         new Publisher(
                         table(warehouse),
                         Tables.letters(warehouse, NAME),
                         topic.open(),
                         PublishSettings.of("orders", NAME, settings).endingWhenCaughtUp(true),
-                        Clock.system(),
+                        clock,
                         Randomness.secure())
                 .run(() -> false, commits::add);
         return commits;

@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.table.commit.CommitStream;
 import io.freshet.table.commit.Correction;
 import io.freshet.table.commit.PartitionProgress;
+import io.freshet.table.commit.RightOfWay;
 import io.freshet.table.commit.StreamHead;
 import io.freshet.table.commit.TableChange;
 import io.freshet.table.commit.TablePosition;
@@ -32,6 +33,7 @@ final class Corrector {
 
     private final Table table;
     private final CommitStream stream;
+    private final RightOfWay rightOfWay;
     private final DeadLetters letters;
     private final Randomness randomness;
 
@@ -40,6 +42,7 @@ final class Corrector {
         this.letters = letters;
         this.randomness = randomness;
         stream = new CommitStream(table);
+        rightOfWay = new RightOfWay(table);
     }
 
     /** Where the table is, with all dead letters in their table. INVALID if nothing is published yet. */
@@ -78,6 +81,20 @@ final class Corrector {
             Optional<String> letterFile,
             Optional<String> withdrawn,
             UnaryOperator<Map<Integer, PartitionProgress>> progress) {
+        try {
+            return race(commitId, planned, change, letterFile, withdrawn, progress);
+        } finally {
+            rightOfWay.end();
+        }
+    }
+
+    private Optional<TablePosition> race(
+            String commitId,
+            TablePosition planned,
+            TableChange change,
+            Optional<String> letterFile,
+            Optional<String> withdrawn,
+            UnaryOperator<Map<Integer, PartitionProgress>> progress) {
         TablePosition position = planned;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             StreamHead head = position.head().orElseThrow();
@@ -107,6 +124,9 @@ final class Corrector {
                 settleSoon(after.get());
                 return after;
             }
+            if (attempt > 0) { // the first one is as old as the plan
+                rightOfWay.ask();
+            }
             position = stream.read();
             if (!Correction.isPublishingOnly(table, planned.head().orElseThrow())) {
                 return Optional.empty();
@@ -119,7 +139,7 @@ final class Corrector {
                         + " attempts: pause it with freshet table pause, and try again");
     }
 
-    /** Commits only if nobody has written since {@code position}; false if somebody has. */
+    /** Commits only if nobody has written since {@code position}; false if somebody has, and publishers then wait for the next attempt. */
     boolean commitAt(
             String commitId,
             TablePosition position,
@@ -138,15 +158,19 @@ final class Corrector {
                 withdrawn);
         try {
             Optional<TablePosition> done = stream.commit(position, to, change);
-            done.ifPresent(this::settleSoon);
-            return done.isPresent();
+            if (done.isPresent()) {
+                settleSoon(done.get());
+                rightOfWay.end();
+                return true;
+            }
         } catch (FreshetException e) {
             throwIfForbidden(e);
-            if (e.kind() == ErrorKind.UNAVAILABLE || e.kind() == ErrorKind.FENCED) {
-                return false;
+            if (e.kind() != ErrorKind.UNAVAILABLE && e.kind() != ErrorKind.FENCED) {
+                throw e;
             }
-            throw e;
         }
+        rightOfWay.ask();
+        return false;
     }
 
     private static void throwIfForbidden(FreshetException e) {

@@ -42,6 +42,20 @@ public final class FaultyWarehouse {
         return Warehouse.connect(folder, () -> new JdbcCatalog(ignored -> new NotingFiles(read), null, true));
     }
 
+    /** A warehouse so slow that {@code meanwhile} happens while each snapshot is written. */
+    public static Warehouse overtaken(Path folder, Runnable meanwhile) {
+        LocalFiles files = new LocalFiles() {
+            @Override
+            public OutputFile newOutputFile(String location) {
+                if (location.contains("/snap-")) {
+                    meanwhile.run();
+                }
+                return super.newOutputFile(location);
+            }
+        };
+        return Warehouse.connect(folder, () -> new JdbcCatalog(ignored -> files, null, true));
+    }
+
     private static final class NotingFiles extends LocalFiles {
         private final Collection<String> read;
 
