@@ -50,6 +50,7 @@ class RehearsalIT {
                             "--output",
                             "json");
             assertThat(code).as("%s", out).isZero();
+            assertThat(out.toString()).containsPattern("; [1-9][0-9]* rows so far");
             List<String> leftOut = new ArrayList<>();
             for (JsonNode step : new ObjectMapper().readTree(out.toString()).get("steps")) {
                 if (!step.get("result").asText().equals("held")) {

@@ -57,7 +57,7 @@ final class Rehearsal {
 
     /** Waits until all that is in the topic now is in the table, too. */
     private String awaitNow() {
-        Map<Integer, Long> ends = admin.ends(copy.topic(), copy.partitions());
+        Map<Integer, Long> ends = ends();
         double seconds = patience.await("the table has not all records", () -> isUpTo(ends, engine.progress()));
         return Patience.seconds(seconds);
     }
@@ -70,15 +70,25 @@ final class Rehearsal {
     }
 
     String publish() {
-        awaitNow();
+        awaitNewRecord(); // this one also waits for the table to be made
         double worst = 0;
         for (int i = 0; i < 3; i++) {
-            Map<Integer, Long> ends = admin.ends(copy.topic(), copy.partitions());
-            worst = Math.max(
-                    worst, patience.await("new records do not become rows", () -> isUpTo(ends, engine.progress())));
+            worst = Math.max(worst, awaitNewRecord());
         }
         return "a new record is a row after " + Patience.seconds(worst) + " at most, of 3 tries; " + rows()
                 + " rows so far";
+    }
+
+    /** Waits until a record comes; returns the seconds from then until it is in the table. */
+    private double awaitNewRecord() {
+        Map<Integer, Long> before = ends();
+        patience.await("no records come", () -> !ends().equals(before));
+        Map<Integer, Long> ends = ends();
+        return patience.await("new records do not become rows", () -> isUpTo(ends, engine.progress()));
+    }
+
+    private Map<Integer, Long> ends() {
+        return admin.ends(copy.topic(), copy.partitions());
     }
 
     String pause() {
