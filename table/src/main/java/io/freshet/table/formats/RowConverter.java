@@ -3,6 +3,7 @@ package io.freshet.table.formats;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Turns;
 import io.freshet.table.columns.GrowingTable;
 import io.freshet.table.columns.InferredType;
 import io.freshet.table.columns.OtherNames;
@@ -33,6 +34,7 @@ public final class RowConverter {
     private final TypeMerge merge;
     private final KeyColumns keyColumns;
     private final boolean hasEnvelope;
+    private final Turns turns = new Turns();
     private RowLayout layout;
 
     /** Schemas that the table has columns for. */
@@ -80,6 +82,7 @@ public final class RowConverter {
         for (ConsumerRecord<byte @Nullable [], byte @Nullable []> record : records) {
             Draft draft = new Draft(record);
             drafts.add(draft);
+            turns.step();
             try {
                 draft.key = decode(decoders.keys(), record.key());
                 draft.value = decode(decoders.values(), record.value());
@@ -130,6 +133,7 @@ public final class RowConverter {
     }
 
     private Converted fill(Draft draft) {
+        turns.step();
         if (draft.reason.isEmpty()) {
             try {
                 return fit(draft.record, draft.key, draft.value);

@@ -3,6 +3,7 @@ package io.freshet.table.rows;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.iceberg.DataFile;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** A Parquet file that rows are being added to. Nobody sees it before it is committed. */
 public final class RowFile {
     private final Table table;
+    private final Turns turns = new Turns();
     private final OutputFile output;
     private final DataWriter<Record> writer;
 
@@ -91,6 +93,7 @@ public final class RowFile {
     void write(Record row) {
         try {
             writer.write(row);
+            turns.step();
         } catch (UncheckedIOException e) {
             throw unwritable(output, e);
         }

@@ -10,10 +10,13 @@ import java.util.function.Supplier;
 
 /** Kafka clients that rounds take turns with, so that they need not connect anew each time. Safe for use by many threads. */
 final class LogPool implements AutoCloseable {
-    /** Reads few bytes at a time: many topics are published in the memory of a server that has other work. */
+    /**
+     * Reads few bytes at a time: many topics are published in the memory of a server that has other work, and producers wait while an event
+     * loop collects the batches of an answer.
+     */
     private static final Map<String, String> READING = Map.of(
             "client.id", "freshet-tables",
-            "fetch.max.bytes", Integer.toString(8 << 20),
+            "fetch.max.bytes", Integer.toString(1 << 20),
             "fetch.max.wait.ms", "100",
             "default.api.timeout.ms", "30000");
 

@@ -22,7 +22,16 @@ public final class TablesBench {
     private static final int PARTITIONS = 16;
     private static final int RECORDS_PER_MIB = 1024;
     private static final int LINGER_MS = 5;
-    private static final int WARM_UP_PHASES = 2;
+
+    /** For so long the JIT compiler takes more CPU than the writer. */
+    private static final long WARM_UP_MS = 90_000;
+
+    /** As many as a broker publishes at a time. */
+    private static final List<String> BACKLOGS = List.of("old_orders", "older_orders");
+
+    /** More than a writer takes. */
+    private static final int BACKLOG_RECORDS_PER_MS = 200;
+
     private static final long LAG_MS = 10_000;
     private static final long RECORD_PERIOD_MS = 50;
     private static final String FRESHNESS = "freshet_table_event_to_visible_seconds";
@@ -31,6 +40,7 @@ public final class TablesBench {
     private final int httpPort;
     private final long phaseMs;
     private final int rounds;
+    private int catchUps;
 
     private TablesBench(ServerProcess server, int httpPort, long phaseMs, int rounds) {
         this.server = server;
@@ -81,40 +91,80 @@ public final class TablesBench {
         admin.deleteTopics(topics).all().get();
     }
 
+    private KafkaProducer<String, String> producer() {
+        return new KafkaProducer<>(
+                Map.of("bootstrap.servers", server.bootstrap()), new StringSerializer(), new StringSerializer());
+    }
+
+    private static String order(long id) {
+        return "{\"id\": " + id + ", \"item\": \"pencil\", \"price\": 1.5}";
+    }
+
     private void write(List<String> topics, long durationMs) throws InterruptedException {
-        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", server.bootstrap()), new StringSerializer(), new StringSerializer())) {
+        try (KafkaProducer<String, String> producer = producer()) {
             for (long id = 0; id < durationMs / RECORD_PERIOD_MS; id++) {
-                String order = "{\"id\": " + id + ", \"item\": \"pencil\", \"price\": 1.5}";
+                String order = order(id);
                 topics.forEach(topic -> producer.send(new ProducerRecord<>(topic, order)));
                 Thread.sleep(RECORD_PERIOD_MS);
             }
         }
     }
 
-    /** Each phase with the table begins behind, by all that was written in the phase without it. */
     private void besideClients(Admin admin, int recordsPerSecond) throws Exception {
         new Workloads(server).createTopic("tail", PARTITIONS, Map.of("table.lag.ms", Long.toString(LAG_MS / 2)));
         try (TailLoad tail = new TailLoad(server.bootstrap(), "tail", PARTITIONS, recordsPerSecond, LINGER_MS)) {
-            for (int phase = 0; phase < WARM_UP_PHASES; phase++) {
-                publish(admin);
+            fillBacklogs();
+            set(admin, "tail", Map.of("table.enable", "true"));
+            for (long passedMs = 0; passedMs < WARM_UP_MS; passedMs += phaseMs) {
+                catchUp(admin);
             }
-            new SteadyLoad(server, httpPort, tail).compare("table", () -> publish(admin), phaseMs, rounds);
+            publish(admin, List.of("tail"));
+            SteadyLoad load = new SteadyLoad(server, httpPort, tail);
+            // Each phase with the table begins behind, by all that was written in the phase without it.
+            load.compare("table", () -> publish(admin, List.of("tail")), phaseMs, rounds);
+            load.compare("backlog", () -> catchUp(admin), phaseMs, rounds);
         }
     }
 
-    private void publish(Admin admin) throws Exception {
-        setTable(admin, true);
+    private void fillBacklogs() throws Exception {
+        try (KafkaProducer<String, String> producer = producer()) {
+            for (String topic : BACKLOGS) {
+                new Workloads(server).createTopic(topic, 2, Map.of("table.value.format", "json"));
+                for (long id = 0; id < phaseMs * BACKLOG_RECORDS_PER_MS; id++) {
+                    producer.send(new ProducerRecord<>(topic, order(id)));
+                }
+            }
+        }
+    }
+
+    /** New tables of full topics: their writers want all the CPU that they can get. */
+    private void catchUp(Admin admin) throws Exception {
+        catchUps++;
+        for (String topic : BACKLOGS) {
+            set(admin, topic, Map.of("table.name", topic + "_" + catchUps, "table.lag.ms", Long.toString(phaseMs / 4)));
+        }
+        publish(admin, BACKLOGS);
+    }
+
+    private void publish(Admin admin, List<String> topics) throws Exception {
+        for (String topic : topics) {
+            set(admin, topic, Map.of("table.enable", "true"));
+        }
         Thread.sleep(phaseMs);
         System.out.printf(
                 Locale.ROOT, "  %.0f rows%n", ServerMetrics.of(httpPort).sum("freshet_table_rows_total"));
-        setTable(admin, false);
+        for (String topic : topics) {
+            set(admin, topic, Map.of("table.enable", "false"));
+        }
     }
 
-    private static void setTable(Admin admin, boolean isEnabled) throws ExecutionException, InterruptedException {
-        AlterConfigOp change = new AlterConfigOp(
-                new ConfigEntry("table.enable", Boolean.toString(isEnabled)), AlterConfigOp.OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "tail"), List.of(change)))
+    private static void set(Admin admin, String topic, Map<String, String> settings)
+            throws ExecutionException, InterruptedException {
+        List<AlterConfigOp> changes = settings.entrySet().stream()
+                .map(setting -> new AlterConfigOp(
+                        new ConfigEntry(setting.getKey(), setting.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), changes))
                 .all()
                 .get();
     }
