@@ -2,7 +2,7 @@
 # Measures what one client feels on a secured server while others misbehave: a producer that ignores its quota,
 # connections that do nothing, TLS handshakes that are never
 # finished, and logins with a wrong password without a pause.
-# Options by environment: IDLE (10000), UNFINISHED (200), WRONG (8, at a time), SECONDS_EACH (15), WORK (a folder, emptied).
+# Options by environment: IDLE (10000), UNFINISHED (200), WRONG (8, at a time), SECONDS_EACH (15), ROUNDS (3), WORK (a folder, emptied).
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/crowd}
@@ -23,4 +23,4 @@ done
 bootstrap=$(sed -n 's/^ *Kafka clients *//p' "$work/server.log")
 "$JAVA" -Xmx2g -cp "$root/tests/target/classes:$(cat "$root/tests/target/bench.cp")" \
   -Dlog4j2.configurationFile="$root/config/tools-log4j2.properties" io.freshet.tests.bench.crowd.CrowdBench \
-  "$bootstrap" "$work/data/secure/client.properties" "${IDLE:-10000}" "${UNFINISHED:-200}" "${WRONG:-8}" "${SECONDS_EACH:-15}"
+  "$bootstrap" "$work/data/secure/client.properties" "${IDLE:-10000}" "${UNFINISHED:-200}" "${WRONG:-8}" "${SECONDS_EACH:-15}" "${ROUNDS:-3}"

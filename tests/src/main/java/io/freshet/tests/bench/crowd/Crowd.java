@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /** Clients that all do the same wrong thing until they are closed. */
-final class Crowd implements AutoCloseable {
+final class Crowd implements Misbehaviour {
     private static final int OPENERS = 8;
     /** A TLS record that says it holds a handshake of 512 bytes, and nothing of it. */
     private static final byte[] HALF_A_HELLO = {22, 3, 1, 2, 0};
@@ -19,6 +19,7 @@ final class Crowd implements AutoCloseable {
     private final String name;
     private final ConcurrentLinkedQueue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final AtomicLong rounds = new AtomicLong();
+    private boolean isIdle;
     private volatile boolean isOver;
 
     private Crowd(String name) {
@@ -32,6 +33,7 @@ final class Crowd implements AutoCloseable {
     /** Connections that have logged in and say nothing more; returns when all stand. */
     static Crowd idle(Door door, int count) throws InterruptedException {
         Crowd crowd = new Crowd(count + " idle connections");
+        crowd.isIdle = true;
         AtomicInteger left = new AtomicInteger(count);
         CountDownLatch opened = new CountDownLatch(OPENERS);
         crowd.start(OPENERS, () -> {
@@ -94,12 +96,13 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    long rounds() {
-        return rounds.get();
+    @Override
+    public String outcome() throws IOException {
+        return isIdle ? standing() + " still stand" : rounds + " were turned away";
     }
 
     /** Connections that the server has not closed. */
-    long standing() throws IOException {
+    private long standing() throws IOException {
         long standing = 0;
         for (Socket socket : sockets) {
             socket.setSoTimeout(1);
@@ -118,10 +121,5 @@ final class Crowd implements AutoCloseable {
         for (Socket socket : sockets) {
             socket.close();
         }
-    }
-
-    @Override
-    public String toString() {
-        return name;
     }
 }

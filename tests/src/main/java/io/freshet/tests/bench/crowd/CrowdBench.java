@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench.crowd;
 
+import io.freshet.tests.bench.crowd.CrowdProcess.Kind;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -9,98 +10,116 @@ import java.util.Locale;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
+import org.HdrHistogram.SynchronizedHistogram;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Measures how long one client's records take to be acknowledged, alone and beside a crowd: a producer that ignores its quota,
- * connections that do nothing, handshakes that
- * are never finished, and logins with a wrong password without a pause. Started by {@code tests/bench/crowd.sh}.
+ * Measures how long one client's records take to be acknowledged, in turn alone and beside a crowd: a producer that ignores its quota,
+ * handshakes that are never finished, logins with a wrong password without a pause, and connections that do nothing. Started by
+ * {@code tests/bench/crowd.sh}.
  */
 public final class CrowdBench {
     private static final int RECORD_BYTES = 1024;
-    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MAX_MICROS = 60_000_000L;
+    private static final int WARM_UP_RECORDS = 30_000;
 
     private final KafkaProducer<byte[], byte[]> producer;
+    private final CrowdProcess crowd;
     private final long phaseNanos;
-    private double calmMs;
 
-    private CrowdBench(Properties client, int seconds) {
-        this.producer = new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer());
+    private CrowdBench(KafkaProducer<byte[], byte[]> producer, CrowdProcess crowd, int seconds) {
+        this.producer = producer;
+        this.crowd = crowd;
         this.phaseNanos = TimeUnit.SECONDS.toNanos(seconds);
     }
 
-    /** Arguments: HOST:PORT, the file with clients' settings, idle connections, unfinished handshakes, wrong logins at a time, seconds. */
+    /** Arguments: HOST:PORT, the file with clients' settings, idle connections, unfinished handshakes, wrong logins at a time, seconds, rounds. */
     public static void main(String[] a) throws Exception {
+        int rounds = Integer.parseInt(a[6]);
+        try (var producer = new KafkaProducer<>(
+                        settings(a[0], a[1]), new ByteArraySerializer(), new ByteArraySerializer());
+                CrowdProcess crowd = new CrowdProcess(a[0], a[1])) {
+            CrowdBench bench = new CrowdBench(producer, crowd, Integer.parseInt(a[5]));
+            bench.warmUp();
+            bench.compare(Kind.FLOOD, 1, rounds);
+            bench.compare(Kind.WRONG_PASSWORDS, Integer.parseInt(a[4]), rounds);
+            bench.compare(Kind.UNFINISHED, Integer.parseInt(a[3]), 1);
+            bench.compare(Kind.IDLE, Integer.parseInt(a[2]), 1);
+        }
+    }
+
+    static Properties settings(String bootstrap, String clientFile) throws IOException {
         Properties client = new Properties();
-        try (Reader file = Files.newBufferedReader(Path.of(a[1]))) {
+        try (Reader file = Files.newBufferedReader(Path.of(clientFile))) {
             client.load(file);
         }
-        client.put("bootstrap.servers", a[0]);
+        client.put("bootstrap.servers", bootstrap);
         client.put("linger.ms", "0");
-        Door door = new Door(a[0], client);
-        CrowdBench bench = new CrowdBench(client, Integer.parseInt(a[5]));
-        bench.warmUpCiphers();
-        bench.phase("warm-up");
-        bench.phase("warm-up");
-        bench.calmMs = bench.phase("alone");
-        try (Flood flood = new Flood(client)) {
-            bench.phase("a producer that ignores its quota begins");
-            double before = flood.quotaSeconds();
-            bench.phase("it goes on");
-            System.out.printf(
-                    Locale.ROOT,
-                    "  it wrote %.2f times its quota%n",
-                    (flood.quotaSeconds() - before) / Integer.parseInt(a[5]));
-        }
-        try (Crowd idle = Crowd.idle(door, Integer.parseInt(a[2]))) {
-            bench.phase(idle.toString());
-            try (Crowd halfOpen = Crowd.unfinished(door, Integer.parseInt(a[3]))) {
-                bench.phase("and " + halfOpen);
-                try (Crowd wrong = Crowd.wrongPasswords(door, Integer.parseInt(a[4]))) {
-                    bench.phase("and " + wrong);
-                    System.out.println("  " + wrong.rounds() + " logins were refused, " + halfOpen.rounds()
-                            + " handshakes were cut off, " + idle.standing() + " idle connections still stand");
-                }
-            }
-        }
-        bench.phase("alone again");
-        bench.producer.close();
-        System.exit(0);
+        return client;
     }
 
-    /** Until the JIT compiler has got to them, the JDK's ciphers cost several times as much, here and in the server. */
-    private void warmUpCiphers() {
-        long end = System.nanoTime() + 3 * phaseNanos;
-        while (System.nanoTime() < end) {
-            producer.send(new ProducerRecord<>("warm-up", new byte[RECORD_BYTES]));
+    /** Until the JIT compilers of client and server have had enough requests. */
+    private void warmUp() throws ExecutionException, InterruptedException {
+        for (int i = 0; i < WARM_UP_RECORDS; i++) {
+            producer.send(record()).get();
+        }
+    }
+
+    private static ProducerRecord<byte[], byte[]> record() {
+        return new ProducerRecord<>("crowd", new byte[RECORD_BYTES]);
+    }
+
+    /** Prints each round's 99th percentile by the mean of those before and after it. */
+    private void compare(Kind kind, int count, int rounds) throws IOException {
+        if (count == 0) {
+            return;
+        }
+        String name = count + " " + kind.name().toLowerCase(Locale.ROOT);
+        double beforeMs = phase("alone");
+        for (int round = 0; round < rounds; round++) {
+            crowd.begin(kind, count);
+            double besideMs = phase(name);
+            String outcome = crowd.end();
+            double afterMs = phase("alone");
+            System.out.printf(
+                    Locale.ROOT, "=> %s: p99 %.2f x alone; %s%n", name, 2 * besideMs / (beforeMs + afterMs), outcome);
+            beforeMs = afterMs;
+        }
+    }
+
+    /** Sends records at a fixed rate and counts from when each was due; returns and prints the 99th percentile. */
+    private double phase(String name) {
+        Histogram took = new SynchronizedHistogram(MAX_MICROS, 3);
+        AtomicReference<Exception> failure = new AtomicReference<>();
+        long beganNanos = System.nanoTime();
+        for (long passedNanos = 0; passedNanos < phaseNanos; passedNanos += INTERVAL_NANOS) {
+            long dueNanos = beganNanos + passedNanos;
+            while (System.nanoTime() < dueNanos) {
+                LockSupport.parkNanos(dueNanos - System.nanoTime());
+            }
+            producer.send(record(), (sent, error) -> {
+                failure.compareAndSet(null, error);
+                took.recordValue(Math.min(MAX_MICROS, (System.nanoTime() - dueNanos) / 1000));
+            });
         }
         producer.flush();
-    }
-
-    /** Sends a record every 20 ms, the next when the last is acknowledged; returns and prints the 99th percentile. */
-    private double phase(String name) throws InterruptedException, ExecutionException, IOException {
-        Histogram took = new Histogram(MAX_MICROS, 3);
-        long begin = System.nanoTime();
-        for (long due = begin; due - begin < phaseNanos; due += INTERVAL_NANOS) {
-            while (System.nanoTime() < due) {
-                LockSupport.parkNanos(due - System.nanoTime());
-            }
-            producer.send(new ProducerRecord<>("crowd", new byte[RECORD_BYTES])).get();
-            took.recordValue(Math.min(MAX_MICROS, (System.nanoTime() - due) / 1000));
+        if (failure.get() != null) {
+            throw new IllegalStateException("A record of the measured client has failed", failure.get());
         }
         double p99Ms = took.getValueAtPercentile(99) / 1000.0;
-        System.out.println(String.format(
+        System.out.printf(
                 Locale.ROOT,
-                "%-60s p50 %7.2f ms  p99 %7.2f ms%s",
+                "%-24s p50 %6.2f ms  p99 %6.2f ms  longest %7.2f ms%n",
                 name,
                 took.getValueAtPercentile(50) / 1000.0,
                 p99Ms,
-                calmMs == 0 ? "" : String.format(Locale.ROOT, "  %.2f x alone", p99Ms / calmMs)));
+                took.getMaxValue() / 1000.0);
         return p99Ms;
     }
 }
