@@ -92,6 +92,14 @@ public abstract class QuorumTestHarness implements Logging {
         return broker;
     }
 
+    public Time createBroker$default$2() {
+        return Time.SYSTEM;
+    }
+
+    public boolean createBroker$default$3() {
+        return true;
+    }
+
     public Option<String> createBroker$default$4() {
         return Option.empty();
     }

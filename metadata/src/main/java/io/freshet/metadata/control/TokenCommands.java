@@ -36,6 +36,7 @@ final class TokenCommands {
     private final @Nullable String secretKey;
     private final long maxLifetimeMs;
     private final long expiryMs;
+    private final long checkIntervalMs;
 
     TokenCommands(Inputs inputs) {
         this.clock = inputs.clock();
@@ -50,6 +51,10 @@ final class TokenCommands {
                 inputs,
                 DelegationTokenManagerConfigs.DELEGATION_TOKEN_EXPIRY_TIME_MS_CONFIG,
                 DelegationTokenManagerConfigs.DELEGATION_TOKEN_EXPIRY_TIME_MS_DEFAULT);
+        this.checkIntervalMs = longOf(
+                inputs,
+                DelegationTokenManagerConfigs.DELEGATION_TOKEN_EXPIRY_CHECK_INTERVAL_MS_CONFIG,
+                DelegationTokenManagerConfigs.DELEGATION_TOKEN_EXPIRY_CHECK_INTERVAL_MS_DEFAULT);
     }
 
     private static long longOf(Inputs inputs, String key, long orElse) {
@@ -88,9 +93,10 @@ final class TokenCommands {
     Decision<ExpireDelegationTokenResponseData> expire(
             Speculation state, Asked<ExpireDelegationTokenRequestData> asked) {
         DelegationTokenData known = state.image().delegationTokens().tokens().get(asked.tokenId());
-        // One that is over is listed no more, and is not found here either, though it may not be removed yet.
-        boolean isOver = known != null && known.tokenInformation().expiryTimestamp() < clock.wallMs();
-        TokenRules rules = isOver
+        // Kafka calls a token expired until its next check removes it. Here it may be there for longer.
+        boolean isGone =
+                known != null && known.tokenInformation().expiryTimestamp() <= clock.wallMs() - checkIntervalMs;
+        TokenRules rules = isGone
                 ? rules()
                 : rulesFor(state, asked.tokenId(), asked.request().hmac());
         Answered<ExpireDelegationTokenResponseData> ended =

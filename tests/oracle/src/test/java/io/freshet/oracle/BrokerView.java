@@ -48,11 +48,18 @@ final class BrokerView {
             case "socketServer" -> socket(id, cluster);
             case "sharedServer" -> progress(id, cluster);
             case "authorizerPlugin" -> AuthorizerView.of(id, cluster);
-            case "dataPlaneRequestProcessor" ->
-                Views.of(KafkaApis.class, "authorizerPlugin", asked -> AuthorizerView.of(id, cluster));
+            case "dataPlaneRequestProcessor" -> apis(id, cluster);
             case "credentialProvider" -> users(id, cluster);
             case "tokenCache" -> tokens(id, cluster);
             case "metrics" -> LoginCounts.of(id, cluster).asMetrics();
+            default -> null;
+        });
+    }
+
+    private static KafkaApis apis(int id, RemoteCluster cluster) {
+        return Views.of(KafkaApis.class, (method, call) -> switch (method) {
+            case "authorizerPlugin" -> AuthorizerView.of(id, cluster);
+            case "metadataCache" -> metadata(id, cluster);
             default -> null;
         });
     }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kafka.security.minikdc.MiniKdc;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,10 @@ final class ClusterHostProcess {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         List<String> command = new ArrayList<>(List.of(java.toString()));
         command.addAll(JVM_OPTIONS);
+        command.add("-Djava.security.krb5.conf=" + MiniKdc.configuration());
+        // Else the one in Kafka's test jar is found, which cannot be read here.
+        command.add("-Dlog4j2.configurationFile="
+                + TESTS.resolve("../../config/tools-log4j2.properties").normalize());
         try {
             String classPath = TESTS.resolve("classes")
                     + File.pathSeparator
@@ -56,7 +61,8 @@ final class ClusterHostProcess {
     /** Tests bring classes of their own for the server, such as principal builders. They stand behind all of the server's. */
     private static String testPlugins() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(jar -> jar.matches(".*(kafka_2.13-.*-test|integration-tests-.*|scala-library-.*)[.]jar"))
+                .filter(jar -> jar.matches(
+                        ".*(integration-tests-.*|kafka-clients-.*-test|scala-(library|logging).*|kafka_2.13-.*)[.]jar"))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 

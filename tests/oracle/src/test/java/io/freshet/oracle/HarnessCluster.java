@@ -14,6 +14,7 @@ import kafka.server.ControllerServer;
 import kafka.server.KafkaBroker;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 /** The cluster of a test that configures and starts each broker itself. It serves this one test. */
@@ -32,6 +33,7 @@ public final class HarnessCluster implements AutoCloseable {
      */
     public HarnessCluster(Properties controller, int transactionVersion, List<String> users) {
         Map<String, String> settings = scoped(RemoteCluster.CONTROLLER_ID, controller);
+        settings.put(RemoteCluster.CONTROLLER_ID + "@log.segment.delete.delay.ms", "1000"); // as its brokers have it
         settings.put("feature@transaction.version", Integer.toString(transactionVersion));
         users.forEach(user -> settings.put("scram@" + users.indexOf(user), user));
         SHARED_SYSTEM_PROPERTIES.stream()
@@ -52,6 +54,10 @@ public final class HarnessCluster implements AutoCloseable {
     public KafkaBroker broker(KafkaConfig config) {
         Map<String, Object> settings = new HashMap<>(config.originals());
         settings.put("http.listener", "localhost:0");
+        // Kafka's default, which believes every token. Here it has to be asked for.
+        settings.putIfAbsent(
+                "listener.name.sasl_ssl.oauthbearer.sasl.server.callback.handler.class",
+                OAuthBearerUnsecuredValidatorCallbackHandler.class.getName());
         cluster.set(scoped(config.nodeId(), settings));
         brokerIds.add(config.nodeId());
         return BrokerView.of(config, cluster);
