@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.protocol.net;
 
+import static java.util.Objects.requireNonNull;
+
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.Threads;
@@ -19,12 +21,13 @@ import io.freshet.protocol.SaslMechanisms;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollEventLoopGroup;
@@ -39,6 +42,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +66,9 @@ public final class NettyKafkaServer implements KafkaServer {
 
     private static final int HANDSHAKES_WAITING = 10_000;
 
+    /** Netty's usual sizes, but up to 256 KiB: a busy producer needs fewer system calls. */
+    private static final RecvByteBufAllocator TLS_READS = new AdaptiveRecvByteBufAllocator(64, 2048, 256 << 10);
+
     private final ServerParts parts;
     private final ExecutorService handshakes;
     private final EventLoopGroup eventLoops;
@@ -70,6 +77,7 @@ public final class NettyKafkaServer implements KafkaServer {
     private final List<Channel> listeners = new ArrayList<>();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+    private final Map<EventExecutor, HandshakeQueue> handshakeQueues = new HashMap<>();
     private final AtomicInteger nextIndex = new AtomicInteger();
 
     private NettyKafkaServer(ServerParts parts, ExecutorService handshakes) {
@@ -88,6 +96,7 @@ public final class NettyKafkaServer implements KafkaServer {
         parts.metrics().measureIdleness(idleness);
         int number = 0;
         for (EventExecutor loop : eventLoops) {
+            handshakeQueues.put(loop, new HandshakeQueue(schedulerOn(loop)));
             probe(loop, number++, idleness, TimeUnit.MILLISECONDS.toNanos((long) PROBE_PERIOD_MS * threads));
         }
     }
@@ -144,7 +153,7 @@ public final class NettyKafkaServer implements KafkaServer {
         return server;
     }
 
-    private static Scheduler schedulerOn(EventLoop loop) {
+    private static Scheduler schedulerOn(EventExecutor loop) {
         return (delayMs, task) -> {
             Future<?> scheduled = loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
             return () -> scheduled.cancel(false);
@@ -293,7 +302,10 @@ public final class NettyKafkaServer implements KafkaServer {
                 channel.config().setRecvByteBufAllocator(new FrameReceiveAllocator(reader));
                 parser.identified(security.identify(peer.get()));
             } else {
-                channel.pipeline().addLast(new TlsChoice(parts, security, client));
+                channel.config().setRecvByteBufAllocator(TLS_READS);
+                channel.pipeline()
+                        .addLast(new TlsChoice(
+                                parts, requireNonNull(handshakeQueues.get(channel.eventLoop())), security, client));
                 channel.pipeline().addLast(new TlsIdentity(parts, security, peer, parser));
             }
             channel.pipeline().addLast(new FairWrites(parts.config().sockets().writeHighWaterBytes()));

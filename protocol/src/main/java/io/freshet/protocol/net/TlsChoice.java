@@ -19,18 +19,24 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for a client's hello, and then gives its place to the handler that speaks TLS with it. BoringSSL lacks cipher suites of TLS 1.2
+ * Waits for a client's hello and its turn, and then gives its place to the handler that speaks TLS with it. BoringSSL lacks cipher suites of TLS 1.2
  * that the JDK has, so it serves only clients of TLS 1.3. Confined to one event loop.
  */
 final class TlsChoice extends ByteToMessageDecoder {
+    /** Far more than a client sends before it has an answer. */
+    private static final int MAX_WAITING_BYTES = 128 << 10;
+
     private final ServerParts parts;
+    private final HandshakeQueue queue;
     private final ListenerSecurity security;
     private final InetSocketAddress client;
     private final long beganNanos;
     private @Nullable Future<?> timeout;
+    private @Nullable Runnable begin;
 
-    TlsChoice(ServerParts parts, ListenerSecurity security, InetSocketAddress client) {
+    TlsChoice(ServerParts parts, HandshakeQueue queue, ListenerSecurity security, InetSocketAddress client) {
         this.parts = parts;
+        this.queue = queue;
         this.security = security;
         this.client = client;
         this.beganNanos = parts.clock().nanoTime();
@@ -45,6 +51,9 @@ final class TlsChoice extends ByteToMessageDecoder {
     @Override
     protected void handlerRemoved0(ChannelHandlerContext ctx) {
         requireNonNull(timeout).cancel(false);
+        if (begin != null) {
+            queue.remove(begin);
+        }
     }
 
     @Override
@@ -52,8 +61,18 @@ final class TlsChoice extends ByteToMessageDecoder {
         if (ClientHello.isIncomplete(received) || !ctx.channel().isActive()) {
             return;
         }
+        if (begin == null) {
+            boolean offersTls13 = ClientHello.offersTls13(received);
+            begin = () -> handOver(ctx, offersTls13);
+            queue.add(begin);
+        } else if (received.readableBytes() > MAX_WAITING_BYTES) {
+            fail(ctx, new SSLException("the client does not wait for the answer to its hello"));
+        }
+    }
+
+    private void handOver(ChannelHandlerContext ctx, boolean offersTls13) {
         NativeTls fast = security.nativeTls();
-        SslHandler handler = fast != null && ClientHello.offersTls13(received)
+        SslHandler handler = fast != null && offersTls13
                 ? fast.newHandler(ctx.alloc(), parts.handshakes())
                 : new SslHandler(
                         requireNonNull(security.newTlsEngine(client.getAddress(), client.getPort())),

@@ -84,7 +84,7 @@ public final class Bench {
                     warmUp(on, round);
                     measure(on, kind, round, loads);
                     if (loads.contains("tls")) {
-                        measureTls(new Workloads(server, launcher.overTls()), kind, round);
+                        measureTls(on, new Workloads(server, launcher.overTls()), kind, round);
                     }
                 }
                 launcher.clean(kind);
@@ -169,19 +169,36 @@ public final class Bench {
         }
     }
 
-    private void measureTls(Workloads on, String kind, int round) throws Exception {
+    private void measureTls(Workloads plain, Workloads tls, String kind, int round) throws Exception {
         String topic = "tls-" + round;
-        // Until the JIT compiler has got to them, the JDK's ciphers cost several times as much: both ways run once
-        // unmeasured.
-        on.createTopic(topic + "-read", 4, Map.of());
-        on.fill(topic + "-read", catchUpBytes);
-        on.catchUp(topic + "-read", 4, catchUpBytes);
-        note("TLS: catch-up of " + (catchUpBytes >> 20) + " MiB", kind, on.catchUp(topic + "-read", 4, catchUpBytes));
-        on.deleteTopic(topic + "-read");
-        on.createTopic(topic, 16, Map.of());
-        on.produceAtFullSpeed(topic, duration, LARGE_BATCHES);
-        note("TLS: produce, 128 KiB batches, 16 p", kind, on.produceAtFullSpeed(topic, duration, LARGE_BATCHES));
-        on.deleteTopic(topic);
+        tls.createTopic(topic + "-read", 4, Map.of());
+        tls.fill(topic + "-read", catchUpBytes);
+        compareTls(
+                "catch-up of " + (catchUpBytes >> 20) + " MiB",
+                kind,
+                plain,
+                tls,
+                on -> on.catchUp(topic + "-read", 4, catchUpBytes));
+        tls.deleteTopic(topic + "-read");
+        tls.createTopic(topic, 16, Map.of());
+        compareTls(
+                "produce, 128 KiB batches, 16 p",
+                kind,
+                plain,
+                tls,
+                on -> on.produceAtFullSpeed(topic, duration, LARGE_BATCHES));
+        tls.deleteTopic(topic);
+    }
+
+    private interface Load {
+        Map<String, Double> run(Workloads on) throws Exception;
+    }
+
+    private void compareTls(String name, String kind, Workloads plain, Workloads tls, Load load) throws Exception {
+        // Until the JIT compiler has got to them, the JDK's ciphers cost several times as much.
+        load.run(tls);
+        note("TLS: " + name, kind, load.run(tls));
+        note("no TLS: " + name, kind, load.run(plain));
     }
 
     private void note(String load, String kind, Map<String, Double> results) {

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.protocol.net;
+
+import io.freshet.common.runtime.Scheduler;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Begins the TLS handshakes of one event loop one after the other, and lets it serve its other connections in between. Else they would
+ * wait for hundreds of handshakes when a fleet connects at once. Holds at most one entry for each open connection. Confined to that loop.
+ */
+final class HandshakeQueue {
+    private static final long GAP_MS = 2;
+
+    private final Scheduler loop;
+    private final Set<Runnable> waiting = new LinkedHashSet<>();
+    private boolean isBusy;
+
+    HandshakeQueue(Scheduler loop) {
+        this.loop = loop;
+    }
+
+    /** Runs {@code begin} at once, unless another has just run. */
+    void add(Runnable begin) {
+        waiting.add(begin);
+        if (!isBusy) {
+            beginNext();
+        }
+    }
+
+    /** Its client has left, and is to take nobody's turn. */
+    void remove(Runnable begin) {
+        waiting.remove(begin);
+    }
+
+    private void beginNext() {
+        isBusy = !waiting.isEmpty();
+        if (isBusy) {
+            Runnable begin = waiting.iterator().next();
+            waiting.remove(begin);
+            try {
+                begin.run();
+            } finally {
+                loop.schedule(GAP_MS, this::beginNext);
+            }
+        }
+    }
+}
