@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Measures how fresh many tables are. Then the latencies of a steady load without and with a table of its topic, and without and with
 # writers that are far behind. The broker uploads every 30 s: with phases of 15 s one side would get all uploads.
-# Options by environment: TABLES (50), TAIL_RATE (2 MiB/s), SECONDS_EACH (10), ROUNDS (5), WORK (a folder with room for the data).
+# Options by environment: TABLES (50), TAIL_RATE (2 MiB/s), SECONDS_EACH (10), ROUNDS (5), WORK (a folder with room for the data),
+# WRITER (beside: in the broker of the load; apart: in a broker of its own).
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/tables}
@@ -13,4 +14,4 @@ fi
 rm -rf "$work"
 exec "$JAVA" -Xmx512m -cp "$root/tests/target/classes:$(cat "$root/tests/target/bench.cp")" \
   -Dlog4j2.configurationFile="$root/config/tools-log4j2.properties" \
-  io.freshet.tests.bench.TablesBench "$FRESHET_DIST" "$work" "${TABLES:-50}" "${TAIL_RATE:-2}" "${SECONDS_EACH:-10}" "${ROUNDS:-5}"
+  io.freshet.tests.bench.TablesBench "$FRESHET_DIST" "$work" "${TABLES:-50}" "${TAIL_RATE:-2}" "${SECONDS_EACH:-10}" "${ROUNDS:-5}" "${WRITER:-beside}"

@@ -95,6 +95,10 @@ class ClusterTablesIT {
                 .cause()
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining("table.lag.ms");
+        assertThatThrownBy(() -> clients.createTopic("bad", 2, Map.of("table.brokers", "b4")))
+                .cause()
+                .isInstanceOf(InvalidConfigurationException.class)
+                .hasMessageContaining("give ids of brokers");
         clients.createTopic("orders", 2, AS_TEXT);
         Map<String, String> halting = new HashMap<>(AS_TEXT);
         halting.put("table.errors", "halt");

@@ -12,11 +12,14 @@ import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 import io.freshet.common.EditDistance;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /** The configurations of topics that make them Iceberg tables, and names of another server for some of them. */
@@ -24,6 +27,7 @@ public final class TableKeys {
     public static final String PREFIX = "table.";
     public static final String ENABLE = "table.enable";
     public static final String RETENTION_GUARD = "table.retention.guard";
+    public static final String BROKERS = "table.brokers";
     public static final String PAUSE = "table.pause";
     public static final String SCHEMA_REGISTRY = "table.schema.registry";
 
@@ -105,6 +109,13 @@ public final class TableKeys {
                     LOW,
                     "Not empty: brokers leave the table as it is, and this says since when and why. freshet table"
                             + " pause sets it.")
+            .define(
+                    BROKERS,
+                    STRING,
+                    "",
+                    LOW,
+                    "Brokers of which one writes the table, such as 4,5. Empty, or while none of them runs: the leader of"
+                            + " partition 0.")
             .define("table.format.version", INT, 2, LOW, "Version of Iceberg's format: 2 or 3.");
 
     /** What the names of AutoMQ are called here, with values made the same. */
@@ -168,6 +179,7 @@ public final class TableKeys {
 
     /** Throws InvalidConfigurationException if there is a name that nobody knows, or Kafka's ConfigException for a value of another type. */
     public static void checkTypes(Map<String, String> settings) {
+        brokers(settings.getOrDefault(BROKERS, ""));
         settings.forEach((name, value) -> {
             ConfigDef.ConfigKey key = TOPIC_CONFIG_DEF.configKeys().get(name);
             if (key == null) {
@@ -186,5 +198,18 @@ public final class TableKeys {
         return TOPIC_CONFIG_DEF.names().stream()
                 .min(Comparator.comparingInt(known -> EditDistance.between(name, known)))
                 .filter(known -> EditDistance.between(name, known) <= name.length() / 3);
+    }
+
+    /** The ids in a value of {@link #BROKERS}; ConfigException if there is anything else. */
+    public static List<Integer> brokers(String value) {
+        try {
+            return Stream.of(value.split("[,\\s]+"))
+                    .filter(id -> !id.isEmpty())
+                    .map(Integer::parseUnsignedInt)
+                    .toList();
+        } catch (NumberFormatException e) {
+            throw new ConfigException(
+                    BROKERS, value, "give ids of brokers, such as 4,5; freshet broker list shows them");
+        }
     }
 }

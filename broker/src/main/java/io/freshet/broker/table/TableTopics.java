@@ -18,8 +18,8 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /**
- * Knows which topics are to be tables, and which of them this broker publishes: those whose partition 0 it leads. Changed by the metadata
- * thread, and read by any.
+ * Knows which topics are to be tables, and which of them this broker publishes. Changed by the metadata thread, and
+ * read by any.
  */
 public final class TableTopics implements ImageListener {
     private final int brokerId;
@@ -59,7 +59,7 @@ public final class TableTopics implements ImageListener {
         if (all.isEmpty() && published.isEmpty()) {
             return;
         }
-        if (delta.configsDelta() != null || delta.topicsDelta() != null) {
+        if (delta.configsDelta() != null || delta.topicsDelta() != null || delta.clusterDelta() != null) {
             tell(image);
         }
     }
@@ -82,10 +82,7 @@ public final class TableTopics implements ImageListener {
     private void tell(MetadataImage image) {
         List<TopicTable> mine = new ArrayList<>();
         for (TopicTable table : all.values()) {
-            TopicImage topic = image.topics().getTopic(table.topic());
-            PartitionRegistration first =
-                    topic == null ? null : topic.partitions().get(0);
-            if (first != null && first.leader == brokerId) {
+            if (isMine(table, image)) {
                 mine.add(table);
             }
         }
@@ -93,5 +90,22 @@ public final class TableTopics implements ImageListener {
             published = List.copyOf(mine);
             publisher.accept(published);
         }
+    }
+
+    /** Tables are spread over those of their brokers that run; without any, the leader of partition 0 publishes. */
+    private boolean isMine(TopicTable table, MetadataImage image) {
+        TopicImage topic = image.topics().getTopic(table.topic());
+        PartitionRegistration first = topic == null ? null : topic.partitions().get(0);
+        if (first == null) {
+            return false;
+        }
+        List<Integer> running = TableKeys.brokers(table.settings().getOrDefault(TableKeys.BROKERS, "")).stream()
+                .filter(id -> image.cluster().broker(id) != null
+                        && !image.cluster().broker(id).fenced())
+                .toList();
+        return brokerId
+                == (running.isEmpty()
+                        ? first.leader
+                        : running.get(Math.floorMod(table.topic().hashCode(), running.size())));
     }
 }

@@ -24,6 +24,9 @@ record Copy(String topic, int partitions, TableName table, Map<String, String> s
     private static final String FORMAT = "table.value.format";
     private static final int MAX_NAME = 200;
 
+    /** The copy does without it: the steps move and kill the leader, which must be its publisher. */
+    private static final String BROKERS = "table.brokers";
+
     Copy {
         settings = Map.copyOf(settings);
     }
@@ -38,6 +41,7 @@ record Copy(String topic, int partitions, TableName table, Map<String, String> s
         });
         settings.keySet()
                 .removeIf(name -> name.equals(PAUSE)
+                        || name.equals(BROKERS)
                         || name.startsWith("automq.table.topic.enable")
                         || name.startsWith("automq.table.topic.namespace")
                         || name.startsWith("automq.table.topic.commit")

@@ -41,19 +41,24 @@ public final class TablesBench {
     private final long phaseMs;
     private final int rounds;
     private int catchUps;
+    private int writerHttpPort;
 
     private TablesBench(ServerProcess server, int httpPort, long phaseMs, int rounds) {
         this.server = server;
         this.httpPort = httpPort;
+        this.writerHttpPort = httpPort;
         this.phaseMs = phaseMs;
         this.rounds = rounds;
     }
 
-    /** Arguments: distribution, folder for data, tables, MiB/s, seconds of a phase, rounds. */
+    /** Arguments: distribution, folder for data, tables, MiB/s, seconds of a phase, rounds, and where tables are written: beside or apart. */
     public static void main(String[] a) throws Exception {
         Path work = Files.createDirectories(Path.of(a[1]));
         int httpPort = ServerProcess.freePort();
-        try (ServerProcess server = ServerProcess.up(Path.of(a[0]), work, ServerProcess.freePort(), httpPort);
+        int port = ServerProcess.freePort();
+        TableBroker second = new TableBroker(Path.of(a[0]), work, ServerProcess.freePort(), ServerProcess.freePort());
+        try (ServerProcess server =
+                        ServerProcess.up(Path.of(a[0]), work, port, httpPort, Map.of(), second.optionsOfFirst(port));
                 Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
             TablesBench bench =
                     new TablesBench(server, httpPort, Integer.parseInt(a[4]) * 1000L, Integer.parseInt(a[5]));
@@ -63,7 +68,18 @@ public final class TablesBench {
             if (!topics.isEmpty()) {
                 bench.freshness(admin, topics);
             }
-            bench.besideClients(admin, (int) (Double.parseDouble(a[3]) * RECORDS_PER_MIB));
+            bench.createTopics();
+            int recordsPerSecond = (int) (Double.parseDouble(a[3]) * RECORDS_PER_MIB);
+            if (a[6].equals("apart")) {
+                try (ServerProcess writer =
+                        second.start(admin.describeCluster().clusterId().get())) {
+                    System.out.println("Tables are written by " + writer.name());
+                    bench.writerHttpPort = second.httpPort();
+                    bench.besideClients(admin, recordsPerSecond);
+                }
+            } else {
+                bench.besideClients(admin, recordsPerSecond);
+            }
         }
     }
 
@@ -110,8 +126,18 @@ public final class TablesBench {
         }
     }
 
+    /** Without the second broker their leader writes their tables. */
+    private void createTopics() throws Exception {
+        Workloads on = new Workloads(server);
+        on.createTopic(
+                "tail", PARTITIONS, Map.of("table.lag.ms", Long.toString(LAG_MS / 2), "table.brokers", TableBroker.ID));
+        for (String topic : BACKLOGS) {
+            on.createTopic(topic, 2, Map.of("table.value.format", "json", "table.brokers", TableBroker.ID));
+        }
+    }
+
     private void besideClients(Admin admin, int recordsPerSecond) throws Exception {
-        new Workloads(server).createTopic("tail", PARTITIONS, Map.of("table.lag.ms", Long.toString(LAG_MS / 2)));
+
         try (TailLoad tail = new TailLoad(server.bootstrap(), "tail", PARTITIONS, recordsPerSecond, LINGER_MS)) {
             fillBacklogs();
             set(admin, "tail", Map.of("table.enable", "true"));
@@ -126,10 +152,10 @@ public final class TablesBench {
         }
     }
 
-    private void fillBacklogs() throws Exception {
+    private void fillBacklogs() {
         try (KafkaProducer<String, String> producer = producer()) {
             for (String topic : BACKLOGS) {
-                new Workloads(server).createTopic(topic, 2, Map.of("table.value.format", "json"));
+
                 for (long id = 0; id < phaseMs * BACKLOG_RECORDS_PER_MS; id++) {
                     producer.send(new ProducerRecord<>(topic, order(id)));
                 }
@@ -152,7 +178,7 @@ public final class TablesBench {
         }
         Thread.sleep(phaseMs);
         System.out.printf(
-                Locale.ROOT, "  %.0f rows%n", ServerMetrics.of(httpPort).sum("freshet_table_rows_total"));
+                Locale.ROOT, "  %.0f rows%n", ServerMetrics.of(writerHttpPort).sum("freshet_table_rows_total"));
         for (String topic : topics) {
             set(admin, topic, Map.of("table.enable", "false"));
         }

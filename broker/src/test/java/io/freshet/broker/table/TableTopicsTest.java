@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.freshet.broker.config.TableKeys;
+import io.freshet.common.table.TopicTable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.metadata.ConfigRecord;
+import org.apache.kafka.common.metadata.FenceBrokerRecord;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.common.metadata.UnfenceBrokerRecord;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.MetadataProvenance;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which of three brokers publishes a table whose topic broker 1 leads. */
+class TableTopicsTest {
+    private final Map<Integer, List<String>> published = new HashMap<>();
+    private final List<TableTopics> brokers = new ArrayList<>();
+    private MetadataImage image = MetadataImage.EMPTY;
+
+    @BeforeEach
+    void startBrokers() {
+        for (int id : List.of(1, 2, 3)) {
+            brokers.add(new TableTopics(
+                    id,
+                    mine -> published.put(
+                            id, mine.stream().map(TopicTable::topic).toList())));
+            apply(new RegisterBrokerRecord().setBrokerId(id).setFenced(false));
+        }
+    }
+
+    @Test
+    void theLeaderPublishesUnlessOthersAreNamed() {
+        createTable("a");
+        assertThat(publishersOf("a")).containsExactly(1);
+
+        set("a", TableKeys.BROKERS, "3");
+        assertThat(publishersOf("a")).containsExactly(3);
+    }
+
+    @Test
+    void tablesAreSpreadOverTheNamedBrokers() {
+        for (String topic : List.of("a", "b")) {
+            createTable(topic);
+            set(topic, TableKeys.BROKERS, " 2, 3,99");
+        }
+
+        assertThat(List.of(publishersOf("a"), publishersOf("b"))).containsExactlyInAnyOrder(List.of(2), List.of(3));
+    }
+
+    @Test
+    void whileNoneOfThemRunsTheLeaderTakesOver() {
+        createTable("a");
+        set("a", TableKeys.BROKERS, "2,3");
+
+        apply(new FenceBrokerRecord().setId(3));
+        assertThat(publishersOf("a")).containsExactly(2);
+        apply(new FenceBrokerRecord().setId(2));
+        assertThat(publishersOf("a")).containsExactly(1);
+        apply(new UnfenceBrokerRecord().setId(3));
+        assertThat(publishersOf("a")).containsExactly(3);
+    }
+
+    private List<Integer> publishersOf(String topic) {
+        return published.entrySet().stream()
+                .filter(broker -> broker.getValue().contains(topic))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private void createTable(String topic) {
+        Uuid id = Uuid.randomUuid();
+        apply(new TopicRecord().setName(topic).setTopicId(id));
+        apply(new PartitionRecord()
+                .setTopicId(id)
+                .setPartitionId(0)
+                .setLeader(1)
+                .setReplicas(List.of(1))
+                .setIsr(List.of(1)));
+        set(topic, TableKeys.ENABLE, "true");
+    }
+
+    private void set(String topic, String key, String value) {
+        apply(new ConfigRecord()
+                .setResourceType(ConfigResource.Type.TOPIC.id())
+                .setResourceName(topic)
+                .setName(key)
+                .setValue(value));
+    }
+
+    private void apply(ApiMessage record) {
+        MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
+        delta.replay(record);
+        image = delta.apply(MetadataProvenance.EMPTY);
+        brokers.forEach(broker -> broker.onChange(delta, image));
+    }
+}

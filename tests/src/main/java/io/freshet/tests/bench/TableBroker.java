@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A second broker for the cluster of {@code freshet up}, which leads nothing and is there to write tables. It stands for another machine, so
+ * it gets only the CPU that nobody else wants.
+ */
+record TableBroker(Path home, Path work, int controllerPort, int httpPort) {
+    static final String ID = "2";
+
+    /** What {@code freshet up} needs for it. */
+    List<String> optionsOfFirst(int port) {
+        return List.of(
+                "--override",
+                "listeners=PLAINTEXT://127.0.0.1:" + port + ",CONTROLLER://127.0.0.1:" + controllerPort,
+                "--override",
+                "balance.enabled=false");
+    }
+
+    /** After the topics are made, so that it gets none of their partitions. */
+    ServerProcess start(String clusterId) throws IOException, InterruptedException {
+        int port = ServerProcess.freePort();
+        Path log = work.resolve("second.log");
+        String settings = Files.write(
+                        work.resolve("second.properties"),
+                        List.of(
+                                "process.roles=broker",
+                                "node.id=" + ID,
+                                "listeners=PLAINTEXT://127.0.0.1:" + port,
+                                "controller.listener.names=CONTROLLER",
+                                "controller.quorum.bootstrap.servers=127.0.0.1:" + controllerPort,
+                                "http.listener=127.0.0.1:" + httpPort,
+                                "log.dirs=" + work.resolve("second"),
+                                "storage.uri=" + work.resolve("data/objects").toUri()))
+                .toString();
+        Process format = new ProcessBuilder(
+                        script("kafka-storage.sh"),
+                        "format",
+                        "--cluster-id=" + clusterId,
+                        "-c",
+                        settings,
+                        "--no-initial-controllers")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        if (format.waitFor() != 0) {
+            throw new IOException("The second broker's directory could not be formatted; see " + log);
+        }
+        return ServerProcess.start(
+                "the second broker",
+                List.of("chrt", "--idle", "0", script("freshet-server-start.sh"), settings),
+                Map.of(),
+                log,
+                port);
+    }
+
+    private String script(String name) {
+        return home.resolve("bin").resolve(name).toString();
+    }
+}
