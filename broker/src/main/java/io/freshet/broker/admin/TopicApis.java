@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -68,13 +69,12 @@ final class TopicApis {
                     .forEach(name -> refused.add(refusedTopic(name, "Authorization failed.")
                             .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())));
         }
-        refuse(
-                        names.once,
-                        name -> body.validateOnly()
-                                || request.mayChangePartitions(
-                                        newPartitions(body.topics().find(name))))
-                .forEach(name ->
-                        refused.add(refusedTopic(name, THROTTLED.message()).setErrorCode(THROTTLED.code())));
+        if (!body.validateOnly()) {
+            for (String name : refuseBeyondQuota(
+                    names.once, request, name -> newPartitions(body.topics().find(name)))) {
+                refused.add(refusedTopic(name, THROTTLED.message()).setErrorCode(THROTTLED.code()));
+            }
+        }
         Set<String> describable = new HashSet<>(names.once);
         describable.removeIf(name -> !rights.shows(request, AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, name));
         CreateTopicsRequestData accepted = body.duplicate();
@@ -88,6 +88,11 @@ final class TopicApis {
             response.topics().addAll(refused);
             return new CreateTopicsResponse(response);
         });
+    }
+
+    private static List<String> refuseBeyondQuota(
+            Set<String> names, KafkaRequest request, ToIntFunction<String> partitions) {
+        return refuse(names, name -> request.mayChangePartitions(partitions.applyAsInt(name)));
     }
 
     private int newPartitions(CreatableTopic topic) {
@@ -119,11 +124,10 @@ final class TopicApis {
         Duplicates names = Duplicates.of(
                 body.topics().stream().map(CreatePartitionsTopic::name).toList());
         List<String> unauthorized = refuse(names.once, rights.topics(request, AclOperation.ALTER));
-        List<String> throttled = refuse(
-                names.once,
-                name -> body.validateOnly()
-                        || request.mayChangePartitions(
-                                newPartitions(body.topics().find(name))));
+        List<String> throttled = body.validateOnly()
+                ? List.of()
+                : refuseBeyondQuota(
+                        names.once, request, name -> newPartitions(body.topics().find(name)));
         List<CreatePartitionsTopic> accepted = body.topics().stream()
                 .filter(topic -> names.once.contains(topic.name()))
                 .toList();

@@ -103,9 +103,9 @@ public final class TableTopics implements ImageListener {
                 .filter(id -> image.cluster().broker(id) != null
                         && !image.cluster().broker(id).fenced())
                 .toList();
-        return brokerId
-                == (running.isEmpty()
-                        ? first.leader
-                        : running.get(Math.floorMod(table.topic().hashCode(), running.size())));
+        if (running.isEmpty()) {
+            return first.leader == brokerId;
+        }
+        return running.get(Math.floorMod(table.topic().hashCode(), running.size())) == brokerId;
     }
 }
