@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import kafka.security.minikdc.MiniKdc;
 import org.apache.kafka.common.test.ClusterInstance;
 import org.apache.kafka.common.test.api.ClusterConfig;
 import org.apache.kafka.common.test.junit.ClusterTestExtensions;
@@ -22,6 +23,11 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
  * tests for brokers with and without a controller in them; clients see no difference, so each runs once.
  */
 public final class FreshetClusterTests extends ClusterTestExtensions {
+    /** Starts the Kerberos server before any test, whose leak its thread would else seem to be. */
+    public FreshetClusterTests() {
+        MiniKdc.configuration();
+    }
+
     @Override
     public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(ExtensionContext context) {
         Optional<String> reason = ExcludedTests.reason(context.getRequiredTestClass(), context.getRequiredTestMethod());
