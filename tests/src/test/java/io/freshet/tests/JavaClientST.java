@@ -154,7 +154,8 @@ class JavaClientST {
 
     @Test
     void offsetsAreFoundByTimeAndBySpecialNames() throws Exception {
-        clients.createTopic("times", 1, Map.of());
+        // The records are from 1970: with a retention time, the next check would delete them.
+        clients.createTopic("times", 1, Map.of("retention.ms", "-1"));
         TopicPartition partition = new TopicPartition("times", 0);
         try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {
             for (long timestamp : new long[] {1_000, 5_000, 3_000, 4_000}) {
