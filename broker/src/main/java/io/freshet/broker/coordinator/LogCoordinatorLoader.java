@@ -2,7 +2,6 @@
 package io.freshet.broker.coordinator;
 
 import io.freshet.broker.partition.PartitionLog;
-import io.freshet.broker.partition.PartitionLogs;
 import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.common.runtime.Scheduler;
@@ -30,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * elected for it. Reads do not block; records are replayed on the executor that the constructor was given. A read that fails is made
  * again for as long as this broker leads the partition: Kafka's coordinator would give it up until the next election.
  *
+ * <p>A load whose term is over stops and never completes. Kafka's coordinator would take its result for that of the next term's load:
+ * after a failure it would serve nothing, and after a success it would serve a state that is half loaded.
+ *
  * @param <T> the coordinator's records
  */
 public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
@@ -41,7 +43,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
     private static final long FIRST_PAUSE_MS = 100;
     private static final long LONGEST_PAUSE_MS = 5_000;
 
-    private final PartitionLogs partitions;
+    private final Elections elections;
     private final Executor executor;
     private final Scheduler scheduler;
     private final Time time;
@@ -49,8 +51,8 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
     private volatile boolean closed;
 
     public LogCoordinatorLoader(
-            PartitionLogs partitions, Deserializer<T> records, Executor executor, Scheduler scheduler, Time time) {
-        this.partitions = partitions;
+            Elections elections, Deserializer<T> records, Executor executor, Scheduler scheduler, Time time) {
+        this.elections = elections;
         this.records = records;
         this.executor = executor;
         this.scheduler = scheduler;
@@ -59,12 +61,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
 
     @Override
     public CompletableFuture<LoadSummary> load(TopicPartition partition, CoordinatorPlayback<T> coordinator) {
-        var log = partitions.log(partition);
-        if (log.isEmpty()) {
-            return CompletableFuture.failedFuture(
-                    new NotLeaderOrFollowerException("This broker does not lead " + partition + " (any more)"));
-        }
-        Load load = new Load(log.get(), coordinator, time.milliseconds());
+        Load load = new Load(elections.nextToLoad(partition.partition()), coordinator, time.milliseconds());
         load.next(load.log.logStartOffset());
         return load.done;
     }
@@ -76,6 +73,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
 
     /** One partition's replay; each step is run by one thread at a time and ordered by the reads' futures. */
     private final class Load {
+        private final Term term;
         private final PartitionLog log;
         private final CoordinatorPlayback<T> coordinator;
         private final long startMs;
@@ -86,8 +84,9 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
         private long recordCount;
         private long sizeBytes;
 
-        Load(PartitionLog log, CoordinatorPlayback<T> coordinator, long startMs) {
-            this.log = log;
+        Load(Term term, CoordinatorPlayback<T> coordinator, long startMs) {
+            this.term = term;
+            this.log = term.log();
             this.coordinator = coordinator;
             this.startMs = startMs;
             this.endOffset = log.highWatermark();
@@ -95,6 +94,9 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
 
         /** Reads on from {@code offset}, or ends. Never recurses: each replay is a task of its own on the executor. */
         void next(long offset) {
+            if (term.isOver()) {
+                return;
+            }
             log.read(offset, READ_BYTES, endOffset, true).whenComplete((read, error) -> {
                 if (error == null) {
                     run(() -> step(offset, read));
@@ -105,12 +107,8 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
         }
 
         private void repeat(long offset, Throwable error) {
-            boolean isLed = partitions
-                    .log(log.id().topicPartition())
-                    .filter(present -> present == log)
-                    .isPresent();
-            if (closed || !isLed) {
-                done.completeExceptionally(error);
+            if (closed || term.isOver()) {
+                fail(error);
                 return;
             }
             LOG.warn(
@@ -130,11 +128,11 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
                     try {
                         task.run();
                     } catch (RuntimeException e) {
-                        done.completeExceptionally(e);
+                        fail(e);
                     }
                 });
             } catch (RejectedExecutionException e) {
-                done.completeExceptionally(e);
+                fail(e);
             }
         }
 
@@ -150,12 +148,16 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
                 read.release();
             }
             if (closed) {
-                done.completeExceptionally(new NotLeaderOrFollowerException("The coordinator is stopping"));
+                fail(new NotLeaderOrFollowerException("The coordinator is stopping"));
             } else if (nextOffset == offset || nextOffset >= endOffset) {
                 finish();
             } else {
                 next(nextOffset);
             }
+        }
+
+        private void fail(Throwable error) {
+            term.unlessOver(() -> done.completeExceptionally(error));
         }
 
         private void finish() {
@@ -164,7 +166,8 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
                 coordinator.updateLastCommittedOffset(endOffset);
             }
             long endMs = time.milliseconds();
-            done.complete(new LoadSummary(startMs, endMs, startedReplayMs - startMs, recordCount, sizeBytes));
+            LoadSummary summary = new LoadSummary(startMs, endMs, startedReplayMs - startMs, recordCount, sizeBytes);
+            term.unlessOver(() -> done.complete(summary));
         }
 
         /** Replays all batches of {@code read}; returns the offset after the last, {@code offset} if there was none. */

@@ -6,7 +6,6 @@ import io.freshet.broker.coordinator.CoordinatorParts;
 import io.freshet.broker.coordinator.Elections;
 import io.freshet.broker.coordinator.LogCoordinatorLoader;
 import io.freshet.broker.coordinator.LogPartitionWriter;
-import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.TransactionVerifier;
 import io.freshet.common.runtime.Threads;
 import java.time.Duration;
@@ -51,6 +50,7 @@ public final class GroupCoordination implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final CoordinatorParts parts;
+    private final Elections elections;
     private final TransactionVerifier transactions;
     private final GroupCoordinatorConfig config;
     private final GroupConfigManager groupConfigs;
@@ -77,6 +77,7 @@ public final class GroupCoordination implements AutoCloseable {
     private GroupCoordination(
             CoordinatorParts parts, TransactionVerifier transactions, Rights rights, Sources sources) {
         this.parts = parts;
+        this.elections = new Elections(Topic.GROUP_METADATA_TOPIC_NAME, parts.partitions(), this::elect, this::resign);
         this.transactions = transactions;
         this.config = new GroupCoordinatorConfig(parts.config());
         this.groupConfigs = sources.configs;
@@ -105,13 +106,9 @@ public final class GroupCoordination implements AutoCloseable {
                 .withTime(parts.time())
                 .withTimer(new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator")))
                 .withLoader(new LogCoordinatorLoader<>(
-                        parts.partitions(),
-                        new GroupCoordinatorRecordSerde(),
-                        loaderThread,
-                        parts.scheduler(),
-                        parts.time()))
+                        elections, new GroupCoordinatorRecordSerde(), loaderThread, parts.scheduler(), parts.time()))
                 .withWriter(new LogPartitionWriter(
-                        parts.partitions(), parts.topicConfigs(), transactions, this::onLogFailed))
+                        parts.partitions(), parts.topicConfigs(), transactions, elections::onFailed))
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(parts.metrics()))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(parts.registry(), parts.metrics()))
                 .withGroupConfigManager(groupConfigs)
@@ -124,8 +121,7 @@ public final class GroupCoordination implements AutoCloseable {
     private void begin() {
         service.startup(this::offsetsTopicPartitions);
         parts.metadata().addListener(this::enqueueMetadata);
-        new Elections(Topic.GROUP_METADATA_TOPIC_NAME, this::elect, this::resign)
-                .follow(parts.partitions(), offsetsTopicPartitions());
+        elections.follow(offsetsTopicPartitions());
     }
 
     /** The coordinator's own interface, for the handlers of the group APIs. */
@@ -186,11 +182,6 @@ public final class GroupCoordination implements AutoCloseable {
         if (!closed) {
             service.onElection(partition, leaderEpoch);
         }
-    }
-
-    /** Appends that were given offsets will never be durable: what the coordinator holds in memory must not be served. */
-    private void onLogFailed(PartitionLog log) {
-        resign(log.id().partition(), log.leaderEpoch());
     }
 
     /** The coordinator drops what it holds of older epochs than it is told, and keeps what a newer election has loaded. */

@@ -49,6 +49,7 @@ public final class ShareCoordination implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final CoordinatorParts parts;
+    private final Elections elections;
     private final ShareCoordinatorConfig config;
     private final OnDemand<Running> running = new OnDemand<>(this::begin, Running::close);
 
@@ -62,14 +63,15 @@ public final class ShareCoordination implements AutoCloseable {
 
     private ShareCoordination(CoordinatorParts parts) {
         this.parts = parts;
+        this.elections =
+                new Elections(Topic.SHARE_GROUP_STATE_TOPIC_NAME, parts.partitions(), this::elect, this::resign);
         this.config = new ShareCoordinatorConfig(parts.config());
     }
 
     /** Coordinates for every partition that is open here, and will be. The caller closes what this returns before the partitions. */
     public static ShareCoordination start(CoordinatorParts parts) {
         ShareCoordination coordination = new ShareCoordination(parts);
-        new Elections(Topic.SHARE_GROUP_STATE_TOPIC_NAME, coordination::elect, coordination::resign)
-                .follow(parts.partitions(), coordination.partitionCount());
+        coordination.elections.follow(coordination.partitionCount());
         return coordination;
     }
 
@@ -102,7 +104,7 @@ public final class ShareCoordination implements AutoCloseable {
                 parts.topicConfigs(),
                 (producer, partitions, support) -> CompletableFuture.failedFuture(
                         new IllegalStateException("The state of share groups is not part of transactions")),
-                partition -> resign(partition.id().partition(), partition.leaderEpoch()));
+                elections::onFailed);
         var runtime = new CoordinatorRuntime.Builder<ShareCoordinatorShard, CoordinatorRecord>()
                 .withLogPrefix(name)
                 .withLogContext(log)
@@ -115,8 +117,7 @@ public final class ShareCoordination implements AutoCloseable {
                         parts.time(),
                         runtimeMetrics))
                 .withExecutorService(background)
-                .withLoader(new LogCoordinatorLoader<>(
-                        parts.partitions(), records, loading, parts.scheduler(), parts.time()))
+                .withLoader(new LogCoordinatorLoader<>(elections, records, loading, parts.scheduler(), parts.time()))
                 .withPartitionWriter(writer)
                 .withCoordinatorShardBuilderSupplier(() -> new ShareCoordinatorShard.Builder(config) {
                     @Override

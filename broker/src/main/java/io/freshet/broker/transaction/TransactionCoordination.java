@@ -7,7 +7,6 @@ import io.freshet.broker.coordinator.Elections;
 import io.freshet.broker.coordinator.LogCoordinatorLoader;
 import io.freshet.broker.coordinator.LogPartitionWriter;
 import io.freshet.broker.coordinator.OwnCoordinatorThreads;
-import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.producerid.ProducerIds;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler.Cancellable;
@@ -57,6 +56,7 @@ public final class TransactionCoordination implements AutoCloseable {
     private static final long LONGEST_WAIT_MS = 1_000;
 
     private final CoordinatorParts parts;
+    private final Elections elections;
     private final TransactionSettings settings;
     private final ProducerIds producerIds;
     private final CoordinatorThreads threads;
@@ -77,6 +77,8 @@ public final class TransactionCoordination implements AutoCloseable {
     /** @param threads closed with this */
     public TransactionCoordination(CoordinatorParts parts, ProducerIds producerIds, CoordinatorThreads threads) {
         this.parts = parts;
+        this.elections =
+                new Elections(Topic.TRANSACTION_STATE_TOPIC_NAME, parts.partitions(), this::elect, this::resign);
         this.settings = new TransactionSettings(parts.config());
         this.producerIds = producerIds;
         this.threads = threads;
@@ -96,13 +98,13 @@ public final class TransactionCoordination implements AutoCloseable {
                 .withEventProcessor(threads.events(metrics))
                 .withExecutorService(threads.background())
                 .withLoader(new LogCoordinatorLoader<>(
-                        parts.partitions(), records, threads.loading(), parts.scheduler(), parts.time()))
+                        elections, records, threads.loading(), parts.scheduler(), parts.time()))
                 .withPartitionWriter(new LogPartitionWriter(
                         parts.partitions(),
                         parts.topicConfigs(),
                         (producer, partitions, support) -> CompletableFuture.failedFuture(
                                 new IllegalStateException("The state of transactions is not part of transactions")),
-                        this::onLogFailed))
+                        elections::onFailed))
                 .withCoordinatorShardBuilderSupplier(() -> new TransactionShardBuilder(this::resume))
                 .withWriteTimeout(Duration.ofMillis(settings.writeTimeoutMs()))
                 .withCoordinatorRuntimeMetrics(metrics)
@@ -115,8 +117,7 @@ public final class TransactionCoordination implements AutoCloseable {
     /** Begins to serve the partitions that this broker leads, and will lead. */
     public void start(MarkerDelivery delivery) {
         markers = delivery;
-        new Elections(Topic.TRANSACTION_STATE_TOPIC_NAME, this::elect, this::resign)
-                .follow(parts.partitions(), partitionCount());
+        elections.follow(partitionCount());
         repeated.add(parts.scheduler().scheduleRepeatedly(settings.abortIntervalMs(), this::look));
         repeated.add(parts.scheduler().scheduleRepeatedly(settings.expiryIntervalMs(), this::expire));
     }
@@ -134,10 +135,6 @@ public final class TransactionCoordination implements AutoCloseable {
             // What was loaded under an older epoch than this one is dropped, what a newer election has loaded stays.
             runtime.scheduleUnloadOperation(partition(partition), OptionalInt.of(leaderEpoch + 1));
         }
-    }
-
-    private void onLogFailed(PartitionLog log) {
-        resign(log.id().partition(), log.leaderEpoch());
     }
 
     private static TopicPartition partition(int number) {

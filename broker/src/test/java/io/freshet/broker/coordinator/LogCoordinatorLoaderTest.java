@@ -30,6 +30,7 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LogCoordinatorLoaderTest {
@@ -39,8 +40,19 @@ class LogCoordinatorLoaderTest {
     private final MemoryPartitionLogs logs = new MemoryPartitionLogs();
     private final ManualScheduler scheduler = new ManualScheduler();
     private final List<Long> replayed = new ArrayList<>();
-    private final LogCoordinatorLoader<CoordinatorRecord> loader =
-            new LogCoordinatorLoader<>(logs, new GroupCoordinatorRecordSerde(), Runnable::run, scheduler, Time.SYSTEM);
+    private final List<String> changes = new ArrayList<>();
+    private final Elections elections = new Elections(
+            PARTITION.topic(),
+            logs,
+            (partition, epoch) -> changes.add("elect"),
+            (partition, epoch) -> changes.add("resign"));
+    private final LogCoordinatorLoader<CoordinatorRecord> loader = new LogCoordinatorLoader<>(
+            elections, new GroupCoordinatorRecordSerde(), Runnable::run, scheduler, Time.SYSTEM);
+
+    @BeforeEach
+    void follow() {
+        elections.follow(PARTITION.partition() + 1);
+    }
 
     @AfterEach
     void close() {
@@ -112,7 +124,34 @@ class LogCoordinatorLoaderTest {
         scheduler.advance(1_000);
         logs.closePartition(PARTITION, false);
         scheduler.advance(5_000);
-        assertThat(done).isCompletedExceptionally();
+        assertThat(done).as("the next load would be taken for failed").isNotDone();
+        assertThat(scheduler.taskCount()).isZero();
         assertThat(replayed).isEmpty();
+    }
+
+    @Test
+    void onlyTheLoadOfTheLastElectionCompletesWhenThePartitionLeftAndCameBack() {
+        openWithTwoRecords();
+        logs.closePartition(PARTITION, false);
+        openWithTwoRecords();
+
+        assertThat(changes).containsExactly("elect", "resign", "elect");
+        assertThat(load()).as("the next load would be taken for complete").isNotDone();
+        assertThat(load()).isCompleted();
+        assertThat(replayed).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void lateAndRepeatedEventsChangeNoElection() {
+        MemoryLog old = openWithTwoRecords();
+        logs.closePartition(PARTITION, false);
+        MemoryLog present = openWithTwoRecords();
+        changes.clear();
+
+        elections.onFailed(old);
+        elections.onOpened(old);
+        elections.onOpened(present);
+
+        assertThat(changes).isEmpty();
     }
 }

@@ -26,6 +26,11 @@ record LeaderRequests(WholeCluster cluster, SimRandom random) {
         CompletableFuture<T> answered = new CompletableFuture<>();
         world.process.after(
                 TIMEOUT_MS, what + " times out", () -> answered.completeExceptionally(new TimeoutException(what)));
+        answered.whenComplete((answer, error) -> {
+            if (error != null) {
+                world.time.say(world.process, () -> what + " at " + partition + " fails: " + error);
+            }
+        });
         boolean isRequestLost = random.chance(world.swarm.now(world.swarm.clientMessageIsLost));
         boolean isAnswerLost = random.chance(world.swarm.now(world.swarm.clientMessageIsLost));
         RealStorage target = leaderOf(partition);
