@@ -15,11 +15,13 @@ import kafka.server.KafkaBroker;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 /** The cluster of a test that configures and starts each broker itself. It serves this one test. */
 public final class HarnessCluster implements AutoCloseable {
-    private static final List<String> SHARED_SYSTEM_PROPERTIES = List.of("java.security.auth.login.config");
+    private static final List<String> SHARED_SYSTEM_PROPERTIES =
+            List.of("java.security.auth.login.config", "org.apache.kafka.sasl.oauthbearer.allowed.urls");
     private static final MetricName EXPIRED_LOGINS =
             new MetricName("kafka.network", "SocketServer", "ExpiredConnectionsKilledCount");
 
@@ -70,6 +72,11 @@ public final class HarnessCluster implements AutoCloseable {
     private static Map<String, String> scoped(int id, Map<?, ?> values) {
         Map<String, String> settings = new HashMap<>();
         values.forEach((key, value) -> settings.put(id + "@" + key, text(value)));
+        // It only lets a few tests hold changes of ACLs back, from inside their own process.
+        settings.computeIfPresent(
+                id + "@authorizer.class.name",
+                (key, name) ->
+                        name.endsWith("$TestableStandardAuthorizer") ? StandardAuthorizer.class.getName() : name);
         return settings;
     }
 
