@@ -105,7 +105,7 @@ public final class Publisher {
                     corrections.give(clock, isStopped);
                     position = stream.read();
                 }
-                settle(position, epoch);
+                settle(position);
                 Map<Integer, PartitionProgress> from = beginning(topic, position);
                 Round round = new Round(
                         table,
@@ -118,7 +118,7 @@ public final class Publisher {
                 Optional<TablePosition> next = commit(topic, epoch, position, round, listener);
                 isDone &= next.isPresent();
                 position = next.isPresent() ? next.get() : stream.read();
-                settle(position, epoch);
+                settle(position);
                 failures = 0;
             } catch (FreshetException e) {
                 failures++;
@@ -149,10 +149,10 @@ public final class Publisher {
     }
 
     /** Dead letters follow the commit that has counted them. */
-    private void settle(TablePosition position, long epoch) {
+    private void settle(TablePosition position) {
         position.head()
-                .ifPresent(head -> deadLetters.settle(
-                        head, epoch, writer, randomness.nextUuid().toString()));
+                .ifPresent(head ->
+                        deadLetters.settle(stream, head, randomness.nextUuid().toString()));
     }
 
     /** Progress at the start of a round, with the log set to it. */

@@ -313,14 +313,14 @@ class RepairTest {
         try (Warehouse warehouse = Warehouse.create(folder)) {
             publishLetters(warehouse);
             mend(warehouse);
-            StreamHead before =
-                    new CommitStream(orders.table(warehouse)).read().head().orElseThrow();
+            Table letters = Tables.letters(warehouse, PublishedTopic.NAME).openOrCreate();
+            long before = letters.currentSnapshot().snapshotId();
             replay(warehouse).run(LetterFilter.ALL);
             StreamHead after =
                     new CommitStream(orders.table(warehouse)).read().head().orElseThrow();
             // As if the letters had not followed yet.
-            new DeadLetters(Tables.letters(warehouse, PublishedTopic.NAME))
-                    .settle(before, after.epoch(), after.writer(), "back");
+            letters.refresh();
+            letters.manageSnapshots().rollbackTo(before).commit();
             assertThat(orders.letters(warehouse)).hasSize(2);
             ExecutorService threads = Executors.newFixedThreadPool(3);
             try {
@@ -328,7 +328,7 @@ class RepairTest {
                 for (int i = 0; i < 3; i++) {
                     String id = "follower-" + i;
                     runs.add(threads.submit(() -> new DeadLetters(Tables.letters(warehouse, PublishedTopic.NAME))
-                            .settle(after, after.epoch(), after.writer(), id)));
+                            .settle(new CommitStream(orders.table(warehouse)), after, id)));
                 }
                 for (Future<?> run : runs) {
                     run.get();

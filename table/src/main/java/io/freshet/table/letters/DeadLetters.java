@@ -76,12 +76,12 @@ public final class DeadLetters {
     }
 
     /**
-     * Makes the letters those that {@code head}, the newest commit of the main table, has counted.
+     * Makes the letters those that {@code head} has counted. Does nothing if it is not the newest commit of {@code main} any more: the
+     * letters of later commits would look like those of a rollback.
      *
-     * @param epoch of the publisher that calls, and {@code writer}, its name
      * @param commitId for a commit that takes letters back, and for the names of files; new for each call
      */
-    public void settle(StreamHead head, long epoch, String writer, String commitId) {
+    public void settle(CommitStream main, StreamHead head, String commitId) {
         Map<Integer, PartitionProgress> wanted = head.deadLetterProgress();
         if (settled.equals(head.commitId()) || (wanted.isEmpty() && find().isEmpty())) {
             return;
@@ -103,17 +103,34 @@ public final class DeadLetters {
                     position.head().map(StreamHead::partitions).orElse(Map.of());
             if (isSame(found, wanted)) {
                 isDone = true;
+            } else if (hasMoved(
+                    main, head)) { // Asked after the letters are read: later changes of them refuse our commit.
+                return;
             } else if (isWithin(found, wanted)) {
                 // Without a file the letters were taken away by somebody, with their table.
                 isDone = (head.deadLetters().isEmpty() && head.withdrawn().isEmpty())
-                        || follow(stream, letters, position, head, wanted, commitId + "-" + attempts);
+                        || follow(stream, letters, position, head, commitId + "-" + attempts);
             } else {
-                StreamHead back = new StreamHead(head.topic(), head.topicId(), epoch, writer, commitId, wanted);
+                StreamHead back = next(position, head, commitId);
                 isDone =
                         stream.commit(position, back, asBefore(wanted, letters)).isPresent();
             }
         }
         settled = head.commitId();
+    }
+
+    private static boolean hasMoved(CommitStream main, StreamHead head) {
+        return main.peek()
+                .filter(newest -> !newest.commitId().equals(head.commitId()))
+                .isPresent();
+    }
+
+    /** Only the main table fences. A rollback lowers its epoch, and the letters then keep their own. */
+    private static StreamHead next(TablePosition letters, StreamHead main, String commitId) {
+        StreamHead owner =
+                letters.head().filter(own -> own.epoch() >= main.epoch()).orElse(main);
+        return new StreamHead(
+                main.topic(), main.topicId(), owner.epoch(), owner.writer(), commitId, main.deadLetterProgress());
     }
 
     private static void requireSameTopic(Table letters, StreamHead found, StreamHead head) {
@@ -159,17 +176,12 @@ public final class DeadLetters {
 
     /** Takes letters back and adds new ones, as {@code head} says. */
     private static boolean follow(
-            CommitStream stream,
-            Table letters,
-            TablePosition position,
-            StreamHead head,
-            Map<Integer, PartitionProgress> wanted,
-            String filesId) {
+            CommitStream stream, Table letters, TablePosition position, StreamHead head, String filesId) {
         // Of the commit that counted them, so that it does not matter who does it, and how often it is tried. Anew if
         // it was taken back since:
         // the main table was rolled back, and then forward again.
         String commitId = stream.contains(head.commitId()) ? filesId : head.commitId();
-        StreamHead to = new StreamHead(head.topic(), head.topicId(), head.epoch(), head.writer(), commitId, wanted);
+        StreamHead to = next(position, head, commitId);
         List<DataFile> added = new ArrayList<>();
         head.deadLetters().ifPresent(location -> added.add(file(letters, location)));
         if (head.withdrawn().isEmpty() || position.snapshotId() == null) {

@@ -190,7 +190,7 @@ final class Corrector {
 
     private void settle(TablePosition position) {
         position.head()
-                .ifPresent(head -> letters.settle(
-                        head, head.epoch(), head.writer(), randomness.nextUuid().toString()));
+                .ifPresent(head ->
+                        letters.settle(stream, head, randomness.nextUuid().toString()));
     }
 }
