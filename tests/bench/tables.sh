@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Measures how fresh many tables are. Then the latencies of a steady load without and with a table of its topic, and without and with
-# writers that are far behind. The broker uploads every 30 s: with phases of 15 s one side would get all uploads.
+# writers that are far behind. The broker uploads once in each phase. A WORK in memory (/dev/shm/…) leaves out the noise of the disk.
 # Options by environment: TABLES (50), TAIL_RATE (2 MiB/s), SECONDS_EACH (10), ROUNDS (5), WORK (a folder with room for the data),
-# WRITER (beside: in the broker of the load; apart: in a broker of its own).
+# WRITER (beside: in a process beside the broker of the load, as by default; inside: in that broker's own process; apart: in a broker of its own).
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/tables}

@@ -7,19 +7,25 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
 import io.freshet.broker.server.WalDevices;
 import io.freshet.table.TableReport;
 import io.freshet.table.TableReport.PartitionReport;
 import io.freshet.table.Tables;
 import io.freshet.table.catalog.CatalogAddress;
 import io.freshet.table.catalog.TableName;
+import io.freshet.table.service.WriterMain;
 import io.freshet.table.store.ClientFiles;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.Namespace;
@@ -38,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Topics that a server makes tables of, and its catalog as other programs see it. */
 class ClusterTablesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Map<String, String> AS_TEXT =
             Map.of("table.enable", "true", "table.value.format", "string", "table.lag.ms", "500");
 
@@ -119,10 +125,69 @@ class ClusterTablesIT {
                         .containsPattern(
                                 "freshet_table_event_to_visible_seconds_bucket.topic=.orders.,le=.120.0.. [1-9]"));
         server.close();
-        server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of());
+        server = SmallServer.start(
+                folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"));
         write("orders", 100, "again".getBytes(StandardCharsets.UTF_8));
         awaitRows("orders", 600);
         assertThat(verifiedRows("topics.orders")).isEqualTo(600);
+        assertThat(writers()).isEmpty();
+    }
+
+    @Test
+    void aWriterThatIsKilledIsReplacedAndTheNextEndsWithTheServer() throws Exception {
+        new Clients(server.bootstrap()).createTopic("orders", 2, AS_TEXT);
+        write("orders", 100, new byte[] {'a'});
+        awaitRows("orders", 100);
+        write("orders", 100, new byte[] {'b'});
+
+        writers().get(0).destroyForcibly();
+        write("orders", 100, new byte[] {'c'});
+
+        awaitRows("orders", 300);
+        assertThat(verifiedRows("topics.orders")).isEqualTo(300);
+        assertThat(writers()).hasSize(1);
+        server.close();
+        await().atMost(PATIENCE).until(() -> writers().isEmpty());
+        start();
+    }
+
+    @Test
+    void tablesThatWaitForTheirRegistryOnAllThreadsLetAnotherGoOn() throws Exception {
+        HttpServer registry = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        Set<String> asked = ConcurrentHashMap.newKeySet();
+        registry.createContext("/", request -> {
+            asked.add(request.getRequestURI().getPath());
+            request.sendResponseHeaders(503, -1);
+            request.close();
+        });
+        registry.start();
+        try {
+            Clients clients = new Clients(server.bootstrap());
+            Map<String, String> avro = new HashMap<>(AS_TEXT);
+            avro.put("table.value.format", "avro");
+            avro.put(
+                    "table.schema.registry",
+                    "http://127.0.0.1:" + registry.getAddress().getPort());
+            for (byte id = 1; id <= 2; id++) {
+                clients.createTopic("waiting" + id, 2, avro);
+                write("waiting" + id, 1, new byte[] {0, 0, 0, 0, id, 0});
+            }
+            await().atMost(PATIENCE).until(() -> asked.size() == 2);
+
+            clients.createTopic("orders", 2, AS_TEXT);
+            write("orders", 10, new byte[] {'a'});
+
+            awaitRows("orders", 10);
+        } finally {
+            registry.stop(0);
+        }
+    }
+
+    private static List<ProcessHandle> writers() {
+        return ProcessHandle.current()
+                .children()
+                .filter(child -> child.info().commandLine().orElse("").endsWith(WriterMain.class.getName()))
+                .toList();
     }
 
     @Test

@@ -42,6 +42,7 @@ public final class FreshetKeys {
     public static final String HTTP_LOGIN = "http.login";
     public static final String CONSOLE_SCHEMA_REGISTRY = "console.schema.registry";
     public static final String TABLE_WAREHOUSE_URI = "table.warehouse.uri";
+    public static final String TABLE_WRITER_PROCESS = "table.writer.process";
     public static final String TABLE_CATALOG_ACCESS = "table.catalog.access";
     public static final String CONTROLLED_SHUTDOWN_TIMEOUT_MS = "controlled.shutdown.timeout.ms";
     public static final String BROKER_DRAINED = MemberState.DRAINED_CONFIG;
@@ -215,6 +216,13 @@ public final class FreshetKeys {
                     MEDIUM,
                     "Where the tables of topics lie, below tables/: a store as in storage.uri. Empty: there. All"
                             + " brokers of a cluster name the same one.")
+            .define(
+                    TABLE_WRITER_PROCESS,
+                    BOOLEAN,
+                    true,
+                    MEDIUM,
+                    "Whether tables are written by a second process, which gets only the CPU that others leave. If"
+                            + " false they share the broker's heap and priority: that takes less memory, and slows clients.")
             .define(
                     TABLE_CATALOG_ACCESS,
                     STRING,

@@ -15,6 +15,7 @@ import io.freshet.broker.table.UnpublishedRecords;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
+import io.freshet.common.table.TableEngine;
 import io.freshet.common.table.TableHost;
 import io.freshet.common.table.TableService;
 import io.freshet.common.table.TopicTable;
@@ -161,16 +162,18 @@ final class TableWiring implements AutoCloseable {
         TableService known = service;
         if (known == null) {
             known = TableEngines.get()
-                    .start(new TableHost(
-                            warehouse(),
-                            new QuorumCatalogStore(metadata),
-                            config.tableCatalog(),
-                            this::isWanted,
-                            this::clients,
-                            runtime.clock(),
-                            runtime.scheduler(),
-                            runtime.randomness(),
-                            runtime.meters()));
+                    .start(
+                            new TableHost(
+                                    warehouse(),
+                                    new QuorumCatalogStore(metadata),
+                                    config.tableCatalog(),
+                                    this::isWanted,
+                                    this::clients,
+                                    runtime.clock(),
+                                    runtime.scheduler(),
+                                    runtime.randomness(),
+                                    runtime.meters()),
+                            writing());
             service = known;
         }
         return known;
@@ -186,6 +189,12 @@ final class TableWiring implements AutoCloseable {
                 .filter(now ->
                         now.topicId().equals(table.topicId()) && now.tableName().equals(table.tableName()))
                 .isPresent();
+    }
+
+    private TableEngine.Writing writing() {
+        return config.kafka().getBoolean(FreshetKeys.TABLE_WRITER_PROCESS)
+                ? TableEngine.Writing.IN_OWN_PROCESS
+                : TableEngine.Writing.IN_THIS_PROCESS;
     }
 
     private String warehouse() {

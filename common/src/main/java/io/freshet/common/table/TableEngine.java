@@ -13,5 +13,11 @@ public interface TableEngine {
     void check(String topic, Map<String, String> settings);
 
     /** Starts without any topic. The caller closes it, before what {@code host} gives. */
-    TableService start(TableHost host);
+    TableService start(TableHost host, Writing writing);
+
+    /** Where records become rows. */
+    enum Writing {
+        IN_THIS_PROCESS,
+        IN_OWN_PROCESS
+    }
 }

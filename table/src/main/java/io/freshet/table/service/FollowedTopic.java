@@ -6,13 +6,9 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.table.TopicTable;
 import io.freshet.table.PublishSettings;
-import io.freshet.table.Tables;
 import io.freshet.table.catalog.CatalogErrors;
-import io.freshet.table.catalog.Warehouse;
-import io.freshet.table.topic.ConsumerLog;
-import io.freshet.table.upkeep.Upkeep;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +33,7 @@ final class FollowedTopic implements AutoCloseable {
     private boolean hasAskedForPause;
 
     /** What all topics share. */
-    record Parts(Warehouse warehouse, Predicate<TopicTable> isWanted, LogPool logs, Pauses pauses, Clock clock) {}
+    record Parts(TableWriter writer, BooleanSupplier doRoundsWait, Pauses pauses, Clock clock) {}
 
     FollowedTopic(TopicTable topic, Parts parts, TableMeters meters) {
         this.topic = topic;
@@ -62,8 +58,9 @@ final class FollowedTopic implements AutoCloseable {
         long beganNs = parts.clock.nanoTime();
         try {
             PublishSettings settings = TopicSettings.of(topic);
-            publish(settings);
-            if (isStopped) {
+            TimeSlice slice = new TimeSlice(parts.clock, parts.doRoundsWait);
+            parts.writer.publish(topic, () -> isStopped || slice.mustEnd(), meters);
+            if (isStopped || slice.wasCutShort()) {
                 return 0;
             }
             meters.whole(beganNs);
@@ -83,30 +80,14 @@ final class FollowedTopic implements AutoCloseable {
     }
 
     /** Larger files, a shorter history, nothing left over; rounds go on meanwhile. */
-    void maintain(Upkeep upkeep) {
+    void maintain() {
         if (isPausedByOperator()) {
             return;
         }
         try {
-            Tables.maintain(parts.warehouse, TopicSettings.of(topic).table(), upkeep);
+            parts.writer.maintain(topic);
         } catch (RuntimeException | Error e) {
             LOG.info("The table of {} is looked after later: {}", topic.topic(), e.toString());
-        }
-    }
-
-    private void publish(PublishSettings settings) {
-        ConsumerLog log = parts.logs.take(topic.topic());
-        boolean isSound = false;
-        try {
-            Warehouse warehouse = parts.warehouse.makingTablesWhile(() -> !isStopped && parts.isWanted.test(topic));
-            Tables.publish(warehouse, log, settings, () -> isStopped, meters);
-            isSound = true;
-        } finally {
-            if (isSound) {
-                parts.logs.giveBack(log);
-            } else {
-                log.close();
-            }
         }
     }
 

@@ -15,7 +15,7 @@ public final class IcebergEngine implements TableEngine {
     }
 
     @Override
-    public TableService start(TableHost host) {
-        return new TablePublishers(host);
+    public TableService start(TableHost host, Writing writing) {
+        return new TablePublishers(host, writing);
     }
 }

@@ -4,19 +4,13 @@ package io.freshet.table.service;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.table.TableDetails;
+import io.freshet.common.table.TableEngine;
 import io.freshet.common.table.TableHost;
 import io.freshet.common.table.TableService;
 import io.freshet.common.table.TableState;
 import io.freshet.common.table.TopicTable;
-import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.ObjectStores;
-import io.freshet.objectstore.StoreAddress;
 import io.freshet.table.catalog.CatalogErrors;
-import io.freshet.table.catalog.OuterCatalog;
-import io.freshet.table.catalog.QuorumCatalog;
 import io.freshet.table.catalog.Warehouse;
-import io.freshet.table.store.StoreFiles;
-import io.freshet.table.upkeep.Upkeep;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,18 +31,17 @@ import org.slf4j.LoggerFactory;
 final class TablePublishers implements TableService {
     private static final Logger LOG = LoggerFactory.getLogger(TablePublishers.class);
 
-    private static final String FOLDER = "/tables";
     private static final int ROUND_THREADS = 2;
     private static final int MAX_TOPICS = 100_000;
     private static final int QUESTION_THREADS = 4;
     private static final int MAX_QUESTIONS = 256;
     private static final long UPKEEP_MS = TimeUnit.HOURS.toMillis(1);
-    private static final Upkeep.Limits UPKEEP = new Upkeep.Limits(128L << 20, Duration.ofDays(3));
+
     private static final Duration LAST_COMMITS = Duration.ofSeconds(8);
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(2);
 
     private final TableHost host;
-    private final ObjectStore store;
+    private final HostWarehouse tables;
     private final FollowedTopic.Parts parts;
     private final TableQueries queries;
     private final TableLook look;
@@ -55,37 +49,25 @@ final class TablePublishers implements TableService {
     private final ExecutorService rounds = Threads.pool("freshet-table", ROUND_THREADS, MAX_TOPICS);
     private final ExecutorService questions = Threads.pool("freshet-table-catalog", QUESTION_THREADS, MAX_QUESTIONS);
     private final ExecutorService upkeeps = Threads.pool("freshet-table-upkeep", 1, MAX_TOPICS);
-    private final Upkeep upkeep;
+
+    private final AtomicInteger waitingRounds = new AtomicInteger();
     private final Map<String, FollowedTopic> followed = new HashMap<>();
     private boolean isClosed;
 
-    TablePublishers(TableHost host) {
+    TablePublishers(TableHost host, TableEngine.Writing writing) {
         this.host = host;
-        this.upkeep = new Upkeep(host.clock(), host.randomness(), UPKEEP);
-        StoreAddress address = ObjectStores.address(host.warehouse());
-        store = ObjectStores.open(host.warehouse(), host.meters(), host.clock(), host.scheduler(), host.randomness());
-        Map<String, String> clientDefaults = RestCatalog.clientDefaults(host.warehouse(), address);
-        Warehouse warehouse;
-        try {
-            warehouse = warehouse(host, new StoreFiles(store, address.location()), address, clientDefaults);
-        } catch (RuntimeException e) {
-            store.close();
-            throw e;
-        }
+        useOwnLibraries();
+        tables = HostWarehouse.open(host);
+        Warehouse warehouse = tables.warehouse();
+        // No other process reaches a store in memory.
+        boolean isApart = writing == TableEngine.Writing.IN_OWN_PROCESS
+                && !host.warehouse().startsWith("memory:");
+        TableWriter writer = isApart ? new ProcessWriter(host, this::hasTables) : new LocalWriter(host, warehouse);
         Pauses pauses = new Pauses(host.catalog());
-        parts = new FollowedTopic.Parts(warehouse, host.isWanted(), new LogPool(host.clients()), pauses, host.clock());
+        parts = new FollowedTopic.Parts(writer, () -> waitingRounds.get() > 0, pauses, host.clock());
         queries = new TableQueries(warehouse, pauses);
         look = new TableLook(warehouse);
-        rest = new RestCatalog(warehouse, clientDefaults);
-    }
-
-    private static Warehouse warehouse(
-            TableHost host, StoreFiles files, StoreAddress address, Map<String, String> clientDefaults) {
-        String location = address.location() + FOLDER;
-        useOwnLibraries();
-        return host.external()
-                .map(outer -> OuterCatalog.open(outer, files, location, clientDefaults))
-                .orElseGet(() -> Warehouse.of(new QuorumCatalog(host.catalog(), files, location, host.randomness())));
+        rest = new RestCatalog(warehouse, tables.clientDefaults());
     }
 
     @Override
@@ -113,9 +95,15 @@ final class TablePublishers implements TableService {
         }
     }
 
+    private synchronized boolean hasTables() {
+        return !followed.isEmpty();
+    }
+
     private void begin(FollowedTopic topic) {
+        waitingRounds.incrementAndGet();
         try {
             rounds.execute(() -> {
+                waitingRounds.decrementAndGet();
                 useOwnLibraries();
                 if (!topic.isStopped()) {
                     long nextMs = topic.round();
@@ -127,6 +115,7 @@ final class TablePublishers implements TableService {
                 }
             });
         } catch (RejectedExecutionException e) {
+            waitingRounds.decrementAndGet();
             LOG.debug("No round for {}: this server stops", topic.topic().topic());
         }
     }
@@ -141,7 +130,7 @@ final class TablePublishers implements TableService {
             try {
                 upkeeps.execute(() -> {
                     useOwnLibraries();
-                    topic.maintain(upkeep);
+                    topic.maintain();
                     maintainLater(topic);
                 });
             } catch (RejectedExecutionException e) {
@@ -207,8 +196,7 @@ final class TablePublishers implements TableService {
             followed.values().forEach(FollowedTopic::close);
             followed.clear();
         }
-        parts.logs().close();
-        parts.warehouse().close();
-        store.close();
+        parts.writer().close();
+        tables.close();
     }
 }

@@ -3,6 +3,7 @@ package io.freshet.tests.bench;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,14 +52,17 @@ public final class TablesBench {
         this.rounds = rounds;
     }
 
-    /** Arguments: distribution, folder for data, tables, MiB/s, seconds of a phase, rounds, and where tables are written: beside or apart. */
+    /** Arguments: distribution, folder for data, tables, MiB/s, seconds of a phase, rounds, and where tables are written: beside, inside or apart. */
     public static void main(String[] a) throws Exception {
         Path work = Files.createDirectories(Path.of(a[1]));
         int httpPort = ServerProcess.freePort();
         int port = ServerProcess.freePort();
         TableBroker second = new TableBroker(Path.of(a[0]), work, ServerProcess.freePort(), ServerProcess.freePort());
-        try (ServerProcess server =
-                        ServerProcess.up(Path.of(a[0]), work, port, httpPort, Map.of(), second.optionsOfFirst(port));
+        List<String> options = new ArrayList<>(second.optionsOfFirst(port));
+        options.add("--override=table.writer.process=" + !a[6].equals("inside"));
+        // Each phase has one upload.
+        options.add("--override=storage.upload.interval.ms=" + Integer.parseInt(a[4]) * 1000);
+        try (ServerProcess server = ServerProcess.up(Path.of(a[0]), work, port, httpPort, Map.of(), options);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
             TablesBench bench =
                     new TablesBench(server, httpPort, Integer.parseInt(a[4]) * 1000L, Integer.parseInt(a[5]));

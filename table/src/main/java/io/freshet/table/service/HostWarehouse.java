@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.table.service;
+
+import io.freshet.common.table.TableHost;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.ObjectStores;
+import io.freshet.objectstore.StoreAddress;
+import io.freshet.table.catalog.OuterCatalog;
+import io.freshet.table.catalog.QuorumCatalog;
+import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.store.StoreFiles;
+import java.util.Map;
+
+/**
+ * The warehouse that a server's settings name.
+ *
+ * @param clientDefaults what other engines need to reach its files
+ */
+record HostWarehouse(Warehouse warehouse, ObjectStore store, Map<String, String> clientDefaults)
+        implements AutoCloseable {
+    private static final String FOLDER = "/tables";
+
+    static HostWarehouse open(TableHost host) {
+        StoreAddress address = ObjectStores.address(host.warehouse());
+        Map<String, String> clientDefaults = RestCatalog.clientDefaults(host.warehouse(), address);
+        ObjectStore store =
+                ObjectStores.open(host.warehouse(), host.meters(), host.clock(), host.scheduler(), host.randomness());
+        try {
+            StoreFiles files = new StoreFiles(store, address.location());
+            String location = address.location() + FOLDER;
+            Warehouse warehouse = host.external()
+                    .map(outer -> OuterCatalog.open(outer, files, location, clientDefaults))
+                    .orElseGet(
+                            () -> Warehouse.of(new QuorumCatalog(host.catalog(), files, location, host.randomness())));
+            return new HostWarehouse(warehouse, store, clientDefaults);
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        warehouse.close();
+        store.close();
+    }
+}

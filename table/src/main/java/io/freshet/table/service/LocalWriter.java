@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.table.service;
+
+import io.freshet.common.table.TableHost;
+import io.freshet.common.table.TopicTable;
+import io.freshet.table.CommitListener;
+import io.freshet.table.Tables;
+import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.topic.ConsumerLog;
+import io.freshet.table.upkeep.Upkeep;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+/** Writes tables in this process, on the caller's thread. */
+final class LocalWriter implements TableWriter {
+    private static final Upkeep.Limits UPKEEP = new Upkeep.Limits(128L << 20, Duration.ofDays(3));
+
+    private final TableHost host;
+    private final Warehouse warehouse;
+    private final LogPool logs;
+    private final Upkeep upkeep;
+
+    LocalWriter(TableHost host, Warehouse warehouse) {
+        this.host = host;
+        this.warehouse = warehouse;
+        this.logs = new LogPool(host.clients());
+        this.upkeep = new Upkeep(host.clock(), host.randomness(), UPKEEP);
+    }
+
+    @Override
+    public void publish(TopicTable topic, BooleanSupplier isStopped, CommitListener listener) {
+        ConsumerLog log = logs.take(topic.topic());
+        boolean isSound = false;
+        try {
+            Warehouse making = warehouse.makingTablesWhile(
+                    () -> !isStopped.getAsBoolean() && host.isWanted().test(topic));
+            Tables.publish(making, log, TopicSettings.of(topic), isStopped, listener);
+            isSound = true;
+        } finally {
+            if (isSound) {
+                logs.giveBack(log);
+            } else {
+                log.close();
+            }
+        }
+    }
+
+    @Override
+    public void maintain(TopicTable topic) {
+        Tables.maintain(warehouse, TopicSettings.of(topic).table(), upkeep);
+    }
+
+    @Override
+    public void close() {
+        logs.close();
+    }
+}

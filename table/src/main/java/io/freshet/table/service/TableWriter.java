@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.table.service;
+
+import io.freshet.common.table.TopicTable;
+import io.freshet.table.CommitListener;
+import java.util.function.BooleanSupplier;
+
+/** The heavy work on tables: all that reads records or rows. Calls block; safe for use by many threads. */
+interface TableWriter extends AutoCloseable {
+    /** Publishes all that is in the topic now. When {@code isStopped}, it commits what it has read and returns. */
+    void publish(TopicTable topic, BooleanSupplier isStopped, CommitListener listener);
+
+    /** Larger files, a shorter history, nothing left over. */
+    void maintain(TopicTable topic);
+
+    @Override
+    void close();
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.table.service;
+
+import static java.util.Objects.requireNonNull;
+
+import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.Threads;
+import io.freshet.common.table.ExternalCatalog;
+import io.freshet.common.table.TableHost;
+import io.freshet.common.table.TopicTable;
+import io.freshet.table.CommitListener;
+import io.freshet.table.CommitReport;
+import io.freshet.table.process.CounterRelay;
+import io.freshet.table.process.PipeCalls;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** The process that writes a server's tables. It ends with its standard input, so it does not outlive the server. */
+public final class WriterMain implements WriterCalls.OfWriter {
+    /** A publisher asks after each batch of records whether it is to stop; the server is asked only this often. */
+    private static final long ASK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final WriterCalls.OfServer server;
+    private final Clock clock = Clock.system();
+    private final MeterRegistry meters = new SimpleMeterRegistry();
+    private final CounterRelay counters = new CounterRelay(meters);
+    private volatile @Nullable TableWriter writer;
+
+    private WriterMain(WriterCalls.OfServer server) {
+        this.server = server;
+    }
+
+    public static void main(String[] arguments) {
+        // What libraries print must not get between the calls.
+        System.setOut(new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
+        PipeCalls calls = new PipeCalls(
+                "The server", System.in, new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
+        try {
+            calls.serve(WriterCalls.OfWriter.class, new WriterMain(calls.remote(WriterCalls.OfServer.class)));
+        } catch (RuntimeException | Error e) {
+            LoggerFactory.getLogger(WriterMain.class).error("The server's calls cannot be answered", e);
+            System.exit(1);
+        }
+        System.exit(0);
+    }
+
+    @Override
+    public void open(Map<String, String> systemProperties, String warehouse, @Nullable ExternalCatalog catalog) {
+        systemProperties.forEach(System.getProperties()::putIfAbsent);
+        TableHost host = new TableHost(
+                warehouse,
+                server,
+                Optional.ofNullable(catalog),
+                server::isWanted,
+                server::clients,
+                clock,
+                Threads.scheduler("freshet-scheduler"),
+                Randomness.secure(),
+                meters);
+        writer = new LocalWriter(host, HostWarehouse.open(host).warehouse());
+    }
+
+    @Override
+    public void publish(TopicTable topic, long number) {
+        Round round = new Round(number);
+        try {
+            requireNonNull(writer).publish(topic, round::isStopped, round);
+        } finally {
+            server.count(counters.increases());
+        }
+    }
+
+    @Override
+    public void maintain(TopicTable topic) {
+        try {
+            requireNonNull(writer).maintain(topic);
+        } finally {
+            server.count(counters.increases());
+        }
+    }
+
+    /** Used by the thread that publishes. */
+    private final class Round implements CommitListener {
+        private final long number;
+        private long askedNanos = clock.nanoTime() - ASK_NANOS;
+        private boolean isStopped;
+
+        Round(long number) {
+            this.number = number;
+        }
+
+        boolean isStopped() {
+            if (clock.nanoTime() - askedNanos >= ASK_NANOS) {
+                askedNanos = clock.nanoTime();
+                isStopped = server.isStopped(number);
+            }
+            return isStopped;
+        }
+
+        @Override
+        public void committed(CommitReport commit) {
+            server.count(counters.increases());
+            server.committed(number, commit);
+        }
+
+        @Override
+        public void added(int files, OptionalLong oldestTimestampMs) {
+            server.added(number, files, oldestTimestampMs.isPresent() ? oldestTimestampMs.getAsLong() : null);
+        }
+
+        @Override
+        public void conflicted() {
+            server.conflicted(number);
+        }
+    }
+}
