@@ -21,6 +21,11 @@ import java.util.TreeMap;
  * median and its ratio to Kafka. Started by {@code tests/bench/run.sh}.
  */
 public final class Bench {
+    /** On two busy cores the JIT compiler takes a third of a broker's CPU for this long. */
+    private static final Duration TLS_WARM_UP = Duration.ofSeconds(80);
+
+    private static final int TLS_SAMPLES = 5;
+
     private static final Set<String> ALL = Set.of(
             "produce1",
             "produce16",
@@ -181,6 +186,9 @@ public final class Bench {
                 on -> on.catchUp(topic + "-read", 4, catchUpBytes));
         tls.deleteTopic(topic + "-read");
         tls.createTopic(topic, 16, Map.of());
+        for (Duration passed = Duration.ZERO; passed.compareTo(TLS_WARM_UP) < 0; passed = passed.plus(duration)) {
+            tls.produceAtFullSpeed(topic, duration, LARGE_BATCHES);
+        }
         compareTls(
                 "produce, 128 KiB batches, 16 p",
                 kind,
@@ -197,7 +205,9 @@ public final class Bench {
     private void compareTls(String name, String kind, Workloads plain, Workloads tls, Load load) throws Exception {
         // Until the JIT compiler has got to them, the JDK's ciphers cost several times as much.
         load.run(tls);
-        note("TLS: " + name, kind, load.run(tls));
+        for (int i = 0; i < TLS_SAMPLES; i++) {
+            note("TLS: " + name, kind, load.run(tls));
+        }
         note("no TLS: " + name, kind, load.run(plain));
     }
 
