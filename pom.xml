@@ -89,7 +89,8 @@
 
     <jacoco.agent/>
     <test.heap>1g</test.heap>
-    <test.jvm.args>-Xmx${test.heap} -XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</test.jvm.args>
+    <test.jit/>
+    <test.jvm.args>-Xmx${test.heap} ${test.jit} -XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</test.jvm.args>
   </properties>
 
   <dependencyManagement>
