@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToLongFunction;
 
 /** The steps of a rehearsal, each of which says what was seen. They run one after another while records keep coming. */
@@ -140,11 +141,13 @@ final class Rehearsal {
         int victim = leader;
         long refused = writer.refused();
         killing.kill(victim);
+        AtomicInteger successor = new AtomicInteger();
         double seconds = patience.await("nobody takes over from the killed broker " + victim, () -> {
             int now = admin.leader(copy.topic());
+            successor.set(now);
             return now >= 0 && now != victim;
         });
-        return "broker " + victim + " was killed, and broker " + admin.leader(copy.topic()) + " had taken over "
+        return "broker " + victim + " was killed, and broker " + successor.get() + " had taken over "
                 + Patience.seconds(seconds) + " after the command ended; the table had all records " + awaitNow()
                 + " later; " + (writer.refused() - refused) + " records refused";
     }
