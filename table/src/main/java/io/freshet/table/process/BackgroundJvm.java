@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 public final class BackgroundJvm {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundJvm.class);
 
-    /** It loads its classes at normal priority: on a busy machine a table that is taken over would else stand for a minute. */
-    private static final Duration START_TIME = Duration.ofSeconds(15);
+    /** It loads and compiles its classes at normal priority: on a busy machine a table that is taken over would else stand for long. */
+    private static final Duration START_TIME = Duration.ofMinutes(1);
 
     /** The command fails when a thread ends while it runs. */
     private static final int PRIORITY_TRIES = 3;
