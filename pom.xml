@@ -90,7 +90,7 @@
     <jacoco.agent/>
     <test.heap>1g</test.heap>
     <test.jit/>
-    <test.jvm.args>-Xmx${test.heap} ${test.jit} -XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</test.jvm.args>
+    <test.jvm.args>-Xmx${test.heap} -XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -275,7 +275,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>${surefire.version}</version>
           <configuration>
-            <argLine>@{jacoco.agent} ${test.jvm.args}</argLine>
+            <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>

@@ -54,7 +54,7 @@
               <includes><include>**/sim/**/*Test.java</include></includes>
               <!-- Each runs in one thread, on virtual time: side by side they are as good. -->
               <forkCount>2</forkCount>
-              <argLine>@{jacoco.agent} ${test.jvm.args} -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:hashCode=2</argLine>
+              <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit} -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:hashCode=2</argLine>
             </configuration>
           </execution>
         </executions>
