@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Topics that a server makes tables of, and its catalog as other programs see it. */
 class ClusterTablesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Map<String, String> AS_TEXT =
             Map.of("table.enable", "true", "table.value.format", "string", "table.lag.ms", "500");
 

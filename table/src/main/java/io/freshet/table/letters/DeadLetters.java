@@ -103,8 +103,7 @@ public final class DeadLetters {
                     position.head().map(StreamHead::partitions).orElse(Map.of());
             if (isSame(found, wanted)) {
                 isDone = true;
-            } else if (hasMoved(
-                    main, head)) { // Asked after the letters are read: later changes of them refuse our commit.
+            } else if (hasMoved(main, head)) {
                 return;
             } else if (isWithin(found, wanted)) {
                 // Without a file the letters were taken away by somebody, with their table.
@@ -119,6 +118,7 @@ public final class DeadLetters {
         settled = head.commitId();
     }
 
+    /** To be asked after the letters are read: if they change later, our commit to them is refused. */
     private static boolean hasMoved(CommitStream main, StreamHead head) {
         return main.peek()
                 .filter(newest -> !newest.commitId().equals(head.commitId()))
