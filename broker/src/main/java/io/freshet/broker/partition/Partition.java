@@ -132,7 +132,9 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public long lastStableOffset() {
-        return Math.min(Math.max(firstUnstableOffset, stream.startOffset()), stream.durableEndOffset());
+        // In this order: a transaction that begins between the two reads lies above the high watermark.
+        long highWatermark = stream.durableEndOffset();
+        return Math.min(Math.max(firstUnstableOffset, stream.startOffset()), highWatermark);
     }
 
     @Override
@@ -199,10 +201,13 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         ProducerStates.Change change = producers.prepare(records, terms);
         Pending pending = new Pending(baseOffset, endOffset, accepted.maxTimestampMs(), bytes);
         inFlight.add(pending);
+        // Readers take no lock, and the records may be durable before the state below knows their transaction.
+        firstUnstableOffset = Math.min(firstUnstableOffset, baseOffset);
         try {
             stream.append(pending);
         } catch (RuntimeException e) {
             inFlight.remove(pending);
+            firstUnstableOffset = producers.firstUnstableOffset();
             throw KafkaErrors.recordExceptionOf(e);
         }
         producers.apply(change, endOffset);

@@ -34,6 +34,12 @@ public final class ScriptedStream implements StreamLog {
     public volatile boolean overloaded;
     private String lane = "block";
 
+    /** What other threads do right after the next append was taken. */
+    public @Nullable Runnable afterAppend;
+
+    /** What other threads do right before the durable end is next read. */
+    public @Nullable Runnable beforeDurableEnd;
+
     public ScriptedStream(int leaderEpoch) {
         this.leaderEpoch = leaderEpoch;
     }
@@ -64,6 +70,11 @@ public final class ScriptedStream implements StreamLog {
         }
     }
 
+    /** All appends are durable, but nobody has been told yet. */
+    public void durableUntold() {
+        durableEndOffset = endOffset;
+    }
+
     public void fail() {
         FreshetException failure = new FreshetException(ErrorKind.UNAVAILABLE, "the WAL failed");
         while (!waiting.isEmpty()) {
@@ -88,6 +99,11 @@ public final class ScriptedStream implements StreamLog {
         batches.add(copy);
         waiting.add(append);
         endOffset = append.endOffset();
+        Runnable others = afterAppend;
+        afterAppend = null;
+        if (others != null) {
+            others.run();
+        }
     }
 
     @Override
@@ -135,6 +151,11 @@ public final class ScriptedStream implements StreamLog {
 
     @Override
     public long durableEndOffset() {
+        Runnable others = beforeDurableEnd;
+        beforeDurableEnd = null;
+        if (others != null) {
+            others.run();
+        }
         return durableEndOffset;
     }
 

@@ -139,6 +139,31 @@ class PartitionTest {
         assertThat(partition.lastStableOffset()).isEqualTo(2);
     }
 
+    @Test
+    void aTransactionThatIsDurableBeforeItsAppendReturnsIsNotStable() {
+        List<Long> seen = new ArrayList<>();
+        stream.afterAppend = () -> {
+            stream.durableUntold();
+            seen.add(partition.lastStableOffset());
+        };
+
+        begin(transactional(0, 0), partition.beginVerification(9, (short) 0, 0, true));
+
+        assertThat(partition.highWatermark()).isEqualTo(1);
+        assertThat(seen).containsExactly(0L);
+    }
+
+    @Test
+    void aTransactionThatBeginsWhileAReaderAsksIsNotStable() {
+        stream.beforeDurableEnd = () -> {
+            begin(transactional(0, 0), partition.beginVerification(9, (short) 0, 0, true));
+            stream.durable(1);
+        };
+
+        assertThat(partition.lastStableOffset()).isZero();
+        assertThat(partition.highWatermark()).isEqualTo(1);
+    }
+
     private static MemoryRecords transactional(int epoch, int sequence) {
         return MemoryRecords.withTransactionalRecords(
                 Compression.NONE, 9, (short) epoch, sequence, new SimpleRecord(PartitionFixture.NOW_MS, new byte[1]));
