@@ -2,10 +2,12 @@
 package io.freshet.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.table.catalog.FaultyWarehouse;
+import io.freshet.table.catalog.MemoryCatalogStore;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.upkeep.Upkeep;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.iceberg.Table;
 import org.junit.jupiter.api.Test;
@@ -81,6 +84,49 @@ class UpkeepTest {
             assertThat(orders.publish(warehouse)).hasSize(1);
             assertThat(orders.rows(warehouse)).hasSize(mode.equals("append") ? rows.size() + 1 : rows.size());
             assertThat(orders.check(warehouse).findings()).isEmpty();
+        }
+    }
+
+    @Test
+    void aCompactionWhoseAnswerIsLostKeepsItsFiles() throws IOException {
+        PublishedTopic orders = new PublishedTopic("string", "json");
+        AtomicBoolean isAnswerLost = new AtomicBoolean();
+        try (Warehouse warehouse = FaultyWarehouse.losingAnswers(folder, isAnswerLost)) {
+            publishOneByOne(orders, warehouse, 5);
+            isAnswerLost.set(true);
+
+            assertThatThrownBy(() -> maintain(orders, warehouse, Duration.ofDays(1)))
+                    .isInstanceOf(RuntimeException.class);
+
+            assertThat(files(orders.table(warehouse)))
+                    .as("the commit was taken")
+                    .isEqualTo(1);
+            assertThat(orders.rows(warehouse)).hasSize(5);
+            assertThat(orders.check(warehouse).findings()).isEmpty();
+        }
+    }
+
+    @Test
+    void aCommitThatReachesTheQuorumAgainAfterAnotherOneKeepsItsFiles() throws IOException {
+        PublishedTopic orders = new PublishedTopic("string", "json");
+        MemoryCatalogStore entries = new MemoryCatalogStore();
+        try (Warehouse warehouse = FaultyWarehouse.of(folder, entries)) {
+            publishOneByOne(orders, warehouse, 1);
+            entries.repeatNextChange(() ->
+                    orders.table(warehouse).updateProperties().set("a", "1").commit());
+
+            publishOneByOne(orders, warehouse, 1);
+
+            assertThat(orders.table(warehouse).properties()).containsEntry("a", "1");
+            assertThat(orders.rows(warehouse)).hasSize(2);
+            assertThat(orders.check(warehouse).findings()).isEmpty();
+        }
+    }
+
+    private static void publishOneByOne(PublishedTopic orders, Warehouse warehouse, int records) {
+        for (int i = 0; i < records; i++) {
+            orders.topic.add(0, "k", "{\"v\": " + i + "}");
+            orders.publish(warehouse);
         }
     }
 

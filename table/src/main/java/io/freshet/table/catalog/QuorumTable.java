@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.iceberg.BaseMetastoreTableOperations;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.AlreadyExistsException;
 import org.apache.iceberg.exceptions.CommitFailedException;
@@ -74,12 +75,27 @@ final class QuorumTable extends BaseMetastoreTableOperations {
             }
             throw new CommitStateUnknownException(e);
         }
-        if (!isMoved) {
+        if (!isMoved && !isInHistory(next)) {
             files.deleteFile(next);
             if (base == null) {
                 throw new AlreadyExistsException("Table already exists: %s", table);
             }
             throw new CommitFailedException("Table %s was changed by others meanwhile", table);
+        }
+    }
+
+    /**
+     * A change whose answer was lost is sent again, and is refused if it was taken and another one has followed. Iceberg deletes the files of
+     * a commit that is called failed.
+     */
+    private boolean isInHistory(String metadataLocation) {
+        try {
+            String pointer = store.entries(name).get(name);
+            return pointer != null
+                    && TableMetadataParser.read(files, pointer).previousFiles().stream()
+                            .anyMatch(entry -> entry.file().equals(metadataLocation));
+        } catch (RuntimeException e) {
+            throw new CommitStateUnknownException(e);
         }
     }
 

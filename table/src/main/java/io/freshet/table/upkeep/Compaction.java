@@ -77,19 +77,22 @@ final class Compaction {
 
     private void rewrite(RewriteFileGroup group, Snapshot start) {
         RowFiles files = new RowFiles(randomness.nextUuid().toString());
-        boolean isTaken = false;
+        boolean mayBeTaken = false;
         try {
             FileShape shape = FileShape.of(table);
             FileRows.read(table, group.fileScanTasks(), shape.schema(), row -> files.add(table, shape, row, 0));
             List<DataFile> written = files.finish();
             Set<DataFile> old = group.rewrittenFiles();
-            isTaken = new Rearranging(table).commit(() -> replace(old, written, start));
-            if (isTaken) {
+            // An error does not say whether the table has the files. If it has not, they go later, as orphans.
+            mayBeTaken = true;
+            if (new Rearranging(table).commit(() -> replace(old, written, start))) {
                 before += old.size();
                 after += written.size();
+            } else {
+                mayBeTaken = false;
             }
         } finally {
-            if (!isTaken) {
+            if (!mayBeTaken) {
                 files.discard();
             }
         }

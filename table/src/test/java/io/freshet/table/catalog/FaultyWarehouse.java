@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.catalog;
 
+import io.freshet.common.runtime.Randomness;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,6 +36,11 @@ public final class FaultyWarehouse {
                 folder,
                 () -> new JdbcCatalog(
                         ignored -> new LocalFiles(), properties -> new LosingPool(properties, isAnswerLost), true));
+    }
+
+    /** A warehouse with the brokers' own catalog, whose faults are those of {@code entries}. */
+    public static Warehouse of(Path folder, MemoryCatalogStore entries) {
+        return Warehouse.of(new QuorumCatalog(entries, new LocalFiles(), folder.toString(), Randomness.secure()));
     }
 
     /** A warehouse that tells which files were read. */

@@ -8,15 +8,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The quorum's entries, with its rules, in memory. */
 public final class MemoryCatalogStore implements CatalogStore {
     private final Map<String, String> entries = new TreeMap<>();
     private boolean isNextAnswerLost;
+    private @Nullable Runnable beforeRepeat;
 
     /** The next change is made, and nobody hears of it. */
     public synchronized void loseNextAnswer() {
         isNextAnswerLost = true;
+    }
+
+    /** The next change is made, {@code meanwhile} happens, and then the change arrives once more, as after an election. */
+    public synchronized void repeatNextChange(Runnable meanwhile) {
+        beforeRepeat = meanwhile;
     }
 
     @Override
@@ -44,6 +51,12 @@ public final class MemoryCatalogStore implements CatalogStore {
         if (isNextAnswerLost) {
             isNextAnswerLost = false;
             throw new FreshetException(ErrorKind.INDETERMINATE, "the answer was lost");
+        }
+        Runnable meanwhile = beforeRepeat;
+        if (meanwhile != null) {
+            beforeRepeat = null;
+            meanwhile.run();
+            return swap(changes);
         }
         return true;
     }
