@@ -27,8 +27,8 @@ import java.util.TreeSet;
  * The one entrance to object stores. A store is named by a URI:
  *
  * <ul>
- *   <li>{@code file:///path} or {@code file://relative/path}, as it is or with %-escapes, with {@code threads} (8), {@code readThreads} (one per processor, 2 to 4) and
- *       {@code openFiles} (256);
+ *   <li>{@code file:///path} or {@code file://relative/path}, as it is or with %-escapes, with {@code threads} (8), {@code readThreads} (one per processor, 2 to 4),
+ *       {@code openFiles} (256) and {@code direct} (true: objects of 1 MiB and more go past the page cache);
  *   <li>{@code s3://bucket}, with {@code endpoint} (AWS), {@code region} (SDK's chain; us-east-1 with an endpoint),
  *       {@code pathStyle} (false), {@code prefix} (none), {@code checksum} (when_required or when_supported),
  *       {@code maxConcurrency} (64 connections for reads and as many for all else), {@code attemptTimeoutMs} (10000, besides a second for every MiB),
@@ -42,7 +42,7 @@ import java.util.TreeSet;
  */
 public final class ObjectStores {
     private static final Set<String> COMMON_PARAMETERS = Set.of("maxAttempts");
-    private static final Set<String> FILE_PARAMETERS = Set.of("threads", "readThreads", "openFiles");
+    private static final Set<String> FILE_PARAMETERS = Set.of("threads", "readThreads", "openFiles", "direct");
     private static final Set<String> S3_PARAMETERS = Set.of(
             "endpoint",
             "region",
@@ -118,7 +118,8 @@ public final class ObjectStores {
                 FolderUri.folder(uri.target()),
                 uri.number("threads", 8, 1, 256),
                 uri.number("readThreads", readThreads(), 1, 256),
-                uri.number("openFiles", 256, 1, 100_000));
+                uri.number("openFiles", 256, 1, 100_000),
+                uri.flag("direct", true));
     }
 
     /** Reads verify what they bring: more threads than processors would take turns with the rest of the process. */

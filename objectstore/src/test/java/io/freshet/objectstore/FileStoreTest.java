@@ -15,12 +15,14 @@ import io.freshet.objectstore.file.FileDriver;
 import io.freshet.objectstore.file.FileSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FileStoreTest extends ObjectStoreContract {
     private final StoreFixture fixture = new StoreFixture();
@@ -106,6 +110,34 @@ class FileStoreTest extends ObjectStoreContract {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"1048576, 1048576", "1048577, 5000", "5000001, 1300003", "8388608, 2097152", "6000000, 1052671"})
+    void largeObjectsAreTheSamePastThePageCacheAndThroughIt(int sizeBytes, int pieceBytes) throws IOException {
+        byte[] bytes = randomBytes(sizeBytes, sizeBytes);
+        try (ObjectStore cached = fixture.open("file://" + directory + "?direct=false")) {
+            get(store.putPieces("direct", pieces(bytes, pieceBytes)));
+            get(cached.putPieces("cached", pieces(bytes, pieceBytes)));
+
+            if (Set.of("ext4", "xfs").contains(Files.getFileStore(directory).type()) && pieceBytes >= 1 << 20) {
+                assertThat(isInPageCache(directory.resolve("direct"))).isFalse();
+            }
+            assertThat(directory.resolve("direct")).hasBinaryContent(bytes);
+            for (int position : new int[] {0, 1, 4095, 4096, 4097, sizeBytes - 1}) {
+                ByteBuffer rest = ByteBuffer.allocateDirect(sizeBytes - position);
+                get(store.read("cached", position, rest));
+                assertThat(rest.clear()).isEqualTo(ByteBuffer.wrap(bytes, position, sizeBytes - position));
+            }
+            assertFails(store.read("cached", sizeBytes - 10, ByteBuffer.allocate(11)), ErrorKind.CORRUPT);
+            assertFails(store.read("cached", sizeBytes + 5000L, ByteBuffer.allocate(1)), ErrorKind.CORRUPT);
+        }
+    }
+
+    private static boolean isInPageCache(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size()).isLoaded();
+        }
+    }
+
     @Test
     void keysThatCannotBothBeFilesAreRefused() {
         get(store.put("clash/a", text("x")));
@@ -121,7 +153,7 @@ class FileStoreTest extends ObjectStoreContract {
                 fileStore.supportsFileAttributeView(UserDefinedFileAttributeView.class),
                 "the temporary directory's file system has no extended attributes");
         ScriptedFaults faults = new ScriptedFaults().then(Fault.Op.CREATE, Fault.of(Effect.LOST_ANSWER));
-        FileDriver driver = FileDriver.open(new FileSettings(directory, 2, 2, 4), Clock.system());
+        FileDriver driver = FileDriver.open(new FileSettings(directory, 2, 2, 4, true), Clock.system());
         try (ObjectStore faulty = fixture.over(
                 new FaultyDriver(driver, faults, fixture.scheduler, fixture.randomness), StoreFixture.FAST)) {
             assertThat(get(faulty.putIfAbsent("lost/a", text("x")))).isEqualTo(ObjectStore.PutOutcome.CREATED);
@@ -165,8 +197,8 @@ class FileStoreTest extends ObjectStoreContract {
     @Test
     void aFolderThatVanishesUnderTheStoreIsNotMadeAnew() throws IOException {
         Path volume = directory.resolve("volume");
-        try (ObjectStore other =
-                fixture.over(FileDriver.open(new FileSettings(volume, 2, 2, 4), Clock.system()), StoreFixture.FAST)) {
+        try (ObjectStore other = fixture.over(
+                FileDriver.open(new FileSettings(volume, 2, 2, 4, true), Clock.system()), StoreFixture.FAST)) {
             get(other.put("a", text("x")));
             Files.move(volume, directory.resolve("unmounted"));
             assertThatThrownBy(() -> get(other.put("b", text("y")))).isInstanceOf(FreshetException.class);

@@ -19,7 +19,9 @@ final class ConfigReference {
               would delete every record at once.
             - `connections.max.idle.ms=-1` never closes a silent connection.
             - `http.listener`: `*:8080` and `:8080` stand for all addresses of the machine.
-            - `storage.uri`: a `file:` URI may be written with %-escapes or as the path is.
+            - `storage.uri`: a `file:` URI may be written with %-escapes or as the path is. Objects of 1 MiB and more are read and written past the
+              page cache where the file system allows that. With `file:///path?direct=false` they go through it: that takes more CPU, and helps where the
+              disk is slow and much memory is free.
 
             ## Settings without effect
 

@@ -14,7 +14,6 @@ import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -49,10 +48,10 @@ public final class FileDriver implements StoreDriver {
     private final ExecutorService readPool;
     private final ExecutorService pool;
 
-    private FileDriver(Path root, ObjectFiles files, FileSettings settings) {
+    private FileDriver(Path root, ObjectFiles files, DirectIo directIo, FileSettings settings) {
         this.root = root;
         this.files = files;
-        this.openFiles = new OpenFiles(settings.openFiles());
+        this.openFiles = new OpenFiles(settings.openFiles(), directIo);
         this.readPool = Threads.pool("freshet-file-read", settings.readThreads(), QUEUE_LENGTH);
         this.pool = Threads.pool("freshet-file-store", settings.threads(), QUEUE_LENGTH);
     }
@@ -60,13 +59,14 @@ public final class FileDriver implements StoreDriver {
     /** Opens the store and removes temporary files that a crash left; its directory is made by the first write. Blocking. */
     public static FileDriver open(FileSettings settings, Clock clock) {
         Path root = settings.root().toAbsolutePath().normalize();
-        ObjectFiles files = new ObjectFiles(root);
+        DirectIo directIo = new DirectIo(settings.direct());
+        ObjectFiles files = new ObjectFiles(root, new BodyWriter(directIo));
         try {
             files.prepare(clock.wallMs() - STRAY_AGE_MS);
         } catch (IOException e) {
             throw FileErrors.of("opening", "", root, e);
         }
-        return new FileDriver(root, files, settings);
+        return new FileDriver(root, files, directIo, settings);
     }
 
     @Override
@@ -143,7 +143,7 @@ public final class FileDriver implements StoreDriver {
         return run(readPool, "read", key, () -> {
             OpenFiles.Lease lease = openFiles.acquire(files.pathOf(key));
             try {
-                fill(lease.channel, key, position, target);
+                fill(lease, key, position, target);
             } finally {
                 openFiles.release(lease);
             }
@@ -151,7 +151,7 @@ public final class FileDriver implements StoreDriver {
         });
     }
 
-    private void fill(FileChannel channel, String key, long position, ByteBuffer target) throws IOException {
+    private void fill(OpenFiles.Lease file, String key, long position, ByteBuffer target) throws IOException {
         long at = position;
         int wanted = target.remaining();
         int limit = target.limit();
@@ -160,11 +160,11 @@ public final class FileDriver implements StoreDriver {
                 // The JDK keeps a direct copy buffer per thread as large as the largest heap read; bound it.
                 target.limit(Math.min(limit, target.position() + CHUNK_BYTES));
             }
-            int count = channel.read(target, at);
+            int count = file.read(target, at);
             if (count < 0) {
                 throw new FreshetException(
                         ErrorKind.CORRUPT,
-                        "Object '" + key + "' in " + describe() + " has " + channel.size() + " bytes, but " + wanted
+                        "Object '" + key + "' in " + describe() + " has " + file.sizeBytes() + " bytes, but " + wanted
                                 + " at " + position + " were asked for; check what named that range");
             }
             at += count;

@@ -10,5 +10,6 @@ import java.nio.file.Path;
  * @param threads threads for all but reads
  * @param readThreads threads for reads
  * @param openFiles files kept open for reading
+ * @param direct whether large files go past the page cache, where the file system allows that
  */
-public record FileSettings(Path root, int threads, int readThreads, int openFiles) {}
+public record FileSettings(Path root, int threads, int readThreads, int openFiles, boolean direct) {}

@@ -33,23 +33,17 @@ final class ObjectFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(ObjectFiles.class);
     private static final String NONCE_ATTRIBUTE = "freshet.nonce";
-    private static final int CHUNK_BYTES = 1 << 20;
-    /**
-     * Dirty bytes after which a file is synced while it is being written. One sync of a whole object would keep the disk's
-     * queue full for so long that synchronous writes of others, the WAL's above all, wait behind it: measured on ext4 with
-     * 64 MiB objects, the WAL's p99 fell to a third.
-     */
-    private static final int SYNC_STEP_BYTES = 4 << 20;
-
     private static final int PLACE_ATTEMPTS = 100;
 
     private final Path root;
     private final Path temp;
+    private final BodyWriter writer;
     /** Whether this process has seen the store's directories: from then on they are not made again if they vanish. */
     private volatile boolean isPrepared;
 
-    ObjectFiles(Path root) {
+    ObjectFiles(Path root, BodyWriter writer) {
         this.root = root;
+        this.writer = writer;
         this.temp = root.resolve(TEMP_DIRECTORY);
     }
 
@@ -122,7 +116,7 @@ final class ObjectFiles {
         Path written = temp.resolve(nonce);
         try (FileChannel channel = FileChannel.open(
                 written, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            write(channel, body);
+            writer.append(written, channel, body);
             sign(written, nonce);
             channel.force(true);
         } catch (IOException | RuntimeException e) {
@@ -135,9 +129,9 @@ final class ObjectFiles {
     /** Adds {@code body} to the temporary file of {@code nonce}, which is made if need be. */
     void append(Body body, String nonce) throws IOException {
         makeTemp();
-        try (FileChannel channel =
-                FileChannel.open(temp.resolve(nonce), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            write(channel, body);
+        Path written = temp.resolve(nonce);
+        try (FileChannel channel = FileChannel.open(written, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            writer.append(written, channel, body);
         }
     }
 
@@ -155,19 +149,6 @@ final class ObjectFiles {
     /** Removes the temporary file of {@code nonce} if there is one. */
     void discard(String nonce) throws IOException {
         Files.deleteIfExists(temp.resolve(nonce));
-    }
-
-    private static void write(FileChannel channel, Body body) throws IOException {
-        long dirtyBytes = 0;
-        for (ByteBuffer view : body.views(CHUNK_BYTES)) {
-            while (view.hasRemaining()) {
-                dirtyBytes += channel.write(view);
-            }
-            if (dirtyBytes >= SYNC_STEP_BYTES) {
-                channel.force(false);
-                dirtyBytes = 0;
-            }
-        }
     }
 
     /** Runs {@code move}, again if a delete took away an empty directory that it needs. */

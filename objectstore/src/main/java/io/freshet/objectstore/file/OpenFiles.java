@@ -2,7 +2,9 @@
 package io.freshet.objectstore.file;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -16,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class OpenFiles implements AutoCloseable {
     private final int capacity;
+    private final DirectIo directIo;
     private final LinkedHashMap<Path, Lease> leases = new LinkedHashMap<>(16, 0.75f, true);
     private long generation;
     private boolean closed;
 
-    OpenFiles(int capacity) {
+    OpenFiles(int capacity, DirectIo directIo) {
         this.capacity = capacity;
+        this.directIo = directIo;
     }
 
     /** The open file at {@code path}; give it back with {@link #release}. */
@@ -35,7 +39,7 @@ final class OpenFiles implements AutoCloseable {
             }
             seen = generation;
         }
-        Lease opened = new Lease(FileChannel.open(path, StandardOpenOption.READ));
+        Lease opened = open(path);
         Lease evicted = null;
         synchronized (this) {
             // A write or delete since 'seen' may have replaced the file: then this one serves a single read.
@@ -49,6 +53,13 @@ final class OpenFiles implements AutoCloseable {
             release(evicted);
         }
         return opened;
+    }
+
+    private Lease open(Path path) throws IOException {
+        FileChannel direct = directIo.open(path, StandardOpenOption.READ, Files.size(path));
+        return direct == null
+                ? new Lease(FileChannel.open(path, StandardOpenOption.READ), null)
+                : new Lease(direct, directIo);
     }
 
     private @Nullable Lease evictOldest() {
@@ -97,11 +108,24 @@ final class OpenFiles implements AutoCloseable {
 
     /** An open file with the number of its users; the cache itself counts as one. */
     static final class Lease {
-        final FileChannel channel;
+        private final FileChannel channel;
+        /** Null if the file is read through the page cache. */
+        private final @Nullable DirectIo directIo;
+
         private int users = 1;
 
-        private Lease(FileChannel channel) {
+        private Lease(FileChannel channel, @Nullable DirectIo directIo) {
             this.channel = channel;
+            this.directIo = directIo;
+        }
+
+        /** As {@link FileChannel#read(ByteBuffer, long)}. */
+        int read(ByteBuffer target, long position) throws IOException {
+            return directIo == null ? channel.read(target, position) : directIo.read(channel, target, position);
+        }
+
+        long sizeBytes() throws IOException {
+            return channel.size();
         }
 
         private void close() {

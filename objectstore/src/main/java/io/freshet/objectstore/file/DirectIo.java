@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.objectstore.file;
+
+import com.sun.nio.file.ExtendedOpenOption;
+import io.freshet.objectstore.driver.Body;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and writes large files past the page cache (O_DIRECT). Filling the page cache takes more CPU than all else that a broker does with a
+ * byte, and brokers have caches of their own. Bytes go through an aligned buffer, of which there is one for each transfer under way.
+ * Blocking; safe for use by many threads.
+ */
+final class DirectIo {
+    /** Direct transfers begin and end at multiples of this. */
+    static final int ALIGNMENT_BYTES = 4096;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DirectIo.class);
+
+    /** Fewer bytes are not worth a wait for the disk. */
+    private static final int MIN_BYTES = 1 << 20;
+
+    /** A usual block of an object fits in, wherever it begins. */
+    private static final int BUFFER_BYTES = (1 << 20) + 2 * ALIGNMENT_BYTES;
+
+    private final Deque<ByteBuffer> idleBuffers = new ConcurrentLinkedDeque<>();
+
+    /** Null until the first large file has shown what its file system takes. */
+    private volatile @Nullable Boolean isUsable;
+
+    DirectIo(boolean isAllowed) {
+        isUsable = isAllowed ? null : false;
+    }
+
+    /** Opens an existing file for direct transfers; null if {@code sizeBytes} are too few for that, or the file system has none. */
+    @Nullable
+    FileChannel open(Path file, OpenOption mode, long sizeBytes) {
+        try {
+            return sizeBytes >= MIN_BYTES && isUsable(file)
+                    ? FileChannel.open(file, mode, ExtendedOpenOption.DIRECT)
+                    : null;
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.debug("{} goes through the page cache", file, e); // any other fault comes again there
+            return null;
+        }
+    }
+
+    /** Network file systems often have larger blocks. */
+    private boolean isUsable(Path file) throws IOException {
+        Boolean known = isUsable;
+        if (known == null) {
+            long blockBytes = Files.getFileStore(file).getBlockSize();
+            known = blockBytes > 0 && ALIGNMENT_BYTES % blockBytes == 0;
+            isUsable = known;
+        }
+        return known;
+    }
+
+    /** Both {@code position} and the size of {@code body} must be aligned. */
+    void write(FileChannel direct, long position, Body body) throws IOException {
+        ByteBuffer buffer = takeBuffer();
+        try {
+            long at = position;
+            for (ByteBuffer view : body.views(BUFFER_BYTES)) {
+                while (view.hasRemaining()) {
+                    int count = Math.min(view.remaining(), buffer.remaining());
+                    buffer.put(view.slice(view.position(), count));
+                    view.position(view.position() + count);
+                    if (!buffer.hasRemaining()) {
+                        at = drain(buffer, direct, at);
+                    }
+                }
+            }
+            drain(buffer, direct, at);
+        } finally {
+            idleBuffers.push(buffer);
+        }
+    }
+
+    /** Returns the position after the bytes. */
+    private static long drain(ByteBuffer buffer, FileChannel direct, long position) throws IOException {
+        long at = position;
+        buffer.flip();
+        while (buffer.hasRemaining()) {
+            at += direct.write(buffer, at);
+        }
+        buffer.clear();
+        return at;
+    }
+
+    /** As {@link FileChannel#read(ByteBuffer, long)}, from any position and into any buffer. */
+    int read(FileChannel direct, ByteBuffer target, long position) throws IOException {
+        ByteBuffer buffer = takeBuffer();
+        try {
+            int before = (int) (position % ALIGNMENT_BYTES);
+            buffer.limit((int) Math.min(BUFFER_BYTES, alignUp((long) before + target.remaining())));
+            int count = Math.min(direct.read(buffer, position - before) - before, target.remaining());
+            if (count <= 0) {
+                return -1;
+            }
+            target.put(buffer.slice(before, count));
+            return count;
+        } finally {
+            idleBuffers.push(buffer);
+        }
+    }
+
+    static long alignUp(long position) {
+        return (position + ALIGNMENT_BYTES - 1) / ALIGNMENT_BYTES * ALIGNMENT_BYTES;
+    }
+
+    private ByteBuffer takeBuffer() {
+        ByteBuffer idle = idleBuffers.poll();
+        return idle != null
+                ? idle.clear()
+                : ByteBuffer.allocateDirect(BUFFER_BYTES + ALIGNMENT_BYTES)
+                        .alignedSlice(ALIGNMENT_BYTES)
+                        .slice(0, BUFFER_BYTES);
+    }
+}
