@@ -80,6 +80,11 @@ final class FrameReader {
         return new Frame(target, held);
     }
 
+    /** What the frame in progress still needs from the socket; 0 if there is none. */
+    int missingBytes() {
+        return frame == null ? 0 : Math.max(0, frame.writableBytes() - (input == null ? 0 : input.readableBytes()));
+    }
+
     /** Whether bytes are here that no frame has taken. */
     boolean hasInput() {
         return input != null;

@@ -307,6 +307,9 @@ public final class NettyKafkaServer implements KafkaServer {
                         .addLast(new TlsChoice(
                                 parts, requireNonNull(handshakeQueues.get(channel.eventLoop())), security, client));
                 channel.pipeline().addLast(new TlsIdentity(parts, security, peer, parser));
+                if (epoll) {
+                    channel.pipeline().addLast(new ReadThreshold(reader::missingBytes));
+                }
             }
             channel.pipeline().addLast(new FairWrites(parts.config().sockets().writeHighWaterBytes()));
             channel.pipeline().addLast(connection);
