@@ -14,6 +14,7 @@ import io.freshet.table.settings.Envelope;
 import io.freshet.table.settings.RowSettings;
 import io.freshet.table.shape.WantedArrangement;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
@@ -31,6 +32,7 @@ public final class RowBatch {
     private final RowConverter converter;
     private final RowFiles rows;
     private final Upserts upserts;
+    private final boolean isUpsert;
     private final boolean isFirst;
     private FileShape shape;
 
@@ -40,6 +42,7 @@ public final class RowBatch {
         this.table = new GrowingTable(table, WantedArrangement.of(settings));
         rows = new RowFiles(commitId);
         upserts = new Upserts(KeyColumns.of(table));
+        isUpsert = KeyColumns.of(table).isPresent();
         isFirst = table.currentSnapshot() == null;
         shape = FileShape.of(this.table.table());
         converter = new RowConverter(this.table, decoders, settings.envelope() != Envelope.none);
@@ -51,12 +54,18 @@ public final class RowBatch {
         if (!shape.isOf(table.table())) {
             shape = FileShape.of(table.table());
         }
+        if (!isUpsert && !converted.isEmpty()) {
+            rows.expect(table.table(), shape, () -> rowsOf(converted));
+        }
         return converted;
+    }
+
+    private static List<Record> rowsOf(List<Converted> converted) {
+        return converted.stream().map(Converted::row).filter(Objects::nonNull).toList();
     }
 
     /** Writes the row of a record that fits; returns its digest, 0 if it may still be replaced. */
     public long add(Converted converted) {
-
         Record row = converted.row();
         List<Object> key = converted.key();
         long sizeBytes = sizeBytes(converted.record());

@@ -72,12 +72,13 @@ final class AvroColumns {
             }
         }
         open.pop();
+        FieldValues.Names shared = FieldValues.Names.of(names);
         return new Node(columns.isEmpty() ? null : StructType.of(columns), input -> {
-            Map<String, @Nullable Object> values = new LinkedHashMap<>();
-            for (int i = 0; i < readers.size(); i++) {
-                values.put(names.get(i), readers.get(i).read(input));
+            @Nullable Object[] values = new Object[readers.size()];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = readers.get(i).read(input);
             }
-            return values;
+            return new FieldValues(shared, values);
         });
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonParser.NumberType;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.table.columns.Unfit;
@@ -17,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One value of JSON, in UTF-8. Whole numbers are Long or BigInteger, others Double. */
 final class JsonDecoder implements Decoder {
-    private final JsonFactory json = new JsonFactory();
+    private final JsonFactory json = JsonFactory.builder()
+            .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
+            .build();
 
     @Override
     public Decoded decode(byte[] bytes) {
@@ -72,10 +75,11 @@ final class JsonDecoder implements Decoder {
             String name = parser.currentName();
             parser.nextToken();
             Object value = value(parser);
-            if (fields.containsKey(name)) {
+            int before = fields.size();
+            fields.put(name, value);
+            if (fields.size() == before) {
                 throw Unfit.because("It has the field " + name + " twice");
             }
-            fields.put(name, value);
         }
         return fields;
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.rows;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.types.Types.NestedField;
+import org.apache.iceberg.util.ByteBuffers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,32 +22,31 @@ public final class RowDigest {
     private static final long NULL = 0x5bf0_3635L;
     private static final long SPREAD = 0x9E37_79B9_7F4A_7C15L;
     private static final long MIX = 0xBF58_476D_1CE4_E5B9L;
-
-    private long state = SPREAD;
+    private static final long START = SPREAD;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private RowDigest() {}
 
     /** @param hasFields whether values have fields, see {@link RowLayout} */
     public static long of(Record row, boolean hasFields) {
-        RowDigest digest = new RowDigest();
         Record from = (Record) row.getField(RowLayout.KAFKA);
-        digest.add((int) from.getField(RowLayout.PARTITION));
-        digest.add((long) from.getField(RowLayout.OFFSET));
+        long state = add(START, (int) from.getField(RowLayout.PARTITION));
+        state = add(state, (long) from.getField(RowLayout.OFFSET));
         OffsetDateTime timestamp = (OffsetDateTime) from.getField(RowLayout.TIMESTAMP);
-        digest.add(timestamp == null ? NULL : timestamp.toInstant().toEpochMilli());
+        state = add(state, timestamp == null ? NULL : timestamp.toInstant().toEpochMilli());
         List<?> headers = (List<?>) from.getField(RowLayout.HEADERS);
-        digest.add(headers.size());
+        state = add(state, headers.size());
         for (Object header : headers) {
-            digest.addBytes(((Record) header).getField(RowLayout.KEY));
-            digest.addBytes(((Record) header).getField(RowLayout.VALUE));
+            state = addBytes(state, ((Record) header).getField(RowLayout.KEY));
+            state = addBytes(state, ((Record) header).getField(RowLayout.VALUE));
         }
         if (hasFields) {
-            digest.add(ofFields(row, RowLayout.KAFKA));
+            state = add(state, ofFields(row, RowLayout.KAFKA));
         } else {
-            digest.addPlain(row.getField(RowLayout.KEY));
-            digest.addPlain(row.getField(RowLayout.VALUE));
+            state = addPlain(state, row.getField(RowLayout.KEY));
+            state = addPlain(state, row.getField(RowLayout.VALUE));
         }
-        return digest.state ^ (digest.state >>> 32);
+        return state ^ (state >>> 32);
     }
 
     /** Columns without a value count nothing, so that new columns do not change the digest of old rows. */
@@ -53,11 +55,9 @@ public final class RowDigest {
         List<NestedField> fields = row.struct().fields();
         for (int i = 0; i < fields.size(); i++) {
             Object value = row.get(i);
-            if (value != null && !fields.get(i).name().equals(passedOver)) {
-                RowDigest digest = new RowDigest();
-                digest.add(fields.get(i).fieldId());
-                digest.add(of(value));
-                sum += digest.state;
+            NestedField field = fields.get(i);
+            if (value != null && !field.name().equals(passedOver)) {
+                sum += add(add(START, field.fieldId()), of(value));
             }
         }
         return sum;
@@ -65,63 +65,74 @@ public final class RowDigest {
 
     /** The same for a number after its column was widened. */
     private static long of(@Nullable Object value) {
-        RowDigest digest = new RowDigest();
         // Final classes first: asking for an interface in vain is slow.
-        if (value instanceof String) {
-            digest.addBytes(value);
-        } else if (value instanceof Integer || value instanceof Long) {
-            digest.add(((Number) value).longValue());
-        } else if (value instanceof Float || value instanceof Double) {
-            digest.add(Double.doubleToLongBits(((Number) value).doubleValue()));
-        } else if (value instanceof Record struct) {
-            digest.add(ofFields(struct, ""));
-        } else if (value instanceof List<?> list) {
-            digest.add(list.size());
-            list.forEach(element -> digest.add(of(element)));
-        } else if (value instanceof Map<?, ?> map) {
-            digest.add(map.size());
-            long sum = 0;
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                RowDigest one = new RowDigest();
-                one.add(of(entry.getKey()));
-                one.add(of(entry.getValue()));
-                sum += one.state;
-            }
-            digest.add(sum);
-        } else if (value instanceof byte[] fixed) {
-            digest.addBytes(ByteBuffer.wrap(fixed));
-        } else {
-            digest.addBytes(value);
+        if (value instanceof String || value instanceof Boolean) {
+            return addBytes(START, value);
         }
-        return digest.state;
-    }
-
-    private void addPlain(@Nullable Object value) {
-        if (value == null || value instanceof ByteBuffer || value instanceof CharSequence) {
-            addBytes(value);
-        } else {
-            add(of(value));
+        if (value instanceof Integer || value instanceof Long) {
+            return add(START, ((Number) value).longValue());
         }
+        if (value instanceof Float || value instanceof Double) {
+            return add(START, Double.doubleToLongBits(((Number) value).doubleValue()));
+        }
+        if (value instanceof Record struct) {
+            return add(START, ofFields(struct, ""));
+        }
+        if (value instanceof List<?> list) {
+            return ofList(list);
+        }
+        if (value instanceof Map<?, ?> map) {
+            return ofMap(map);
+        }
+        return value instanceof byte[] fixed ? addArray(START, fixed) : addBytes(START, value);
     }
 
-    private void add(long number) {
-        state = Long.rotateLeft(state ^ (number * SPREAD), 31) * MIX;
+    private static long ofList(List<?> list) {
+        long state = add(START, list.size());
+        for (Object element : list) {
+            state = add(state, of(element));
+        }
+        return state;
     }
 
-    private void addBytes(@Nullable Object value) {
+    private static long ofMap(Map<?, ?> map) {
+        long sum = 0;
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            sum += add(add(START, of(entry.getKey())), of(entry.getValue()));
+        }
+        return add(add(START, map.size()), sum);
+    }
+
+    private static long addPlain(long state, @Nullable Object value) {
+        return value == null || value instanceof ByteBuffer || value instanceof CharSequence
+                ? addBytes(state, value)
+                : add(state, of(value));
+    }
+
+    private static long add(long state, long number) {
+        return Long.rotateLeft(state ^ (number * SPREAD), 31) * MIX;
+    }
+
+    private static long addBytes(long state, @Nullable Object value) {
         if (value == null) {
-            add(NULL);
-            return;
+            return add(state, NULL);
         }
-        ByteBuffer bytes = value instanceof ByteBuffer buffer
-                ? buffer.duplicate().order(ByteOrder.BIG_ENDIAN)
-                : ByteBuffer.wrap(value.toString().getBytes(StandardCharsets.UTF_8));
-        add(bytes.remaining());
-        while (bytes.remaining() >= Long.BYTES) {
-            add(bytes.getLong());
+        return addArray(
+                state,
+                value instanceof ByteBuffer buffer
+                        ? ByteBuffers.toByteArray(buffer)
+                        : value.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static long addArray(long before, byte[] bytes) {
+        long state = add(before, bytes.length);
+        int at = 0;
+        for (; at + Long.BYTES <= bytes.length; at += Long.BYTES) {
+            state = add(state, (long) LONGS.get(bytes, at));
         }
-        while (bytes.hasRemaining()) {
-            add(bytes.get());
+        for (; at < bytes.length; at++) {
+            state = add(state, bytes[at]);
         }
+        return state;
     }
 }

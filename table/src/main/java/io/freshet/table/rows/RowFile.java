@@ -6,12 +6,16 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.StructLike;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.data.parquet.GenericParquetWriter;
 import org.apache.iceberg.io.DataWriter;
@@ -39,21 +43,23 @@ public final class RowFile {
      * @param commitId is in the file's name, which no other commit may use
      */
     public static RowFile create(Table table, String commitId) {
-        return create(table, table.schema(), unpartitioned(table), null, commitId, 0);
+        return create(table, new Content(table.schema(), unpartitioned(table), null, Set.of()), commitId, 0);
     }
 
     /**
-     * @param schema of the rows, and {@code spec}, the partitions: those of {@code table} may have changed since
+     * What a file holds.
+     *
+     * @param schema of the rows, and {@code spec}, the partitions: those of the table may have changed since
      * @param partition null if there is only one
-     * @param number of the file within the commit
+     * @param plainColumns get no dictionary, unless the table's properties ask for one
      */
-    static RowFile create(
-            Table table,
-            Schema schema,
-            PartitionSpec spec,
-            @Nullable StructLike partition,
-            String commitId,
-            int number) {
+    record Content(
+            Schema schema, PartitionSpec spec, @Nullable StructLike partition, Set<String> plainColumns) {}
+
+    /** @param number of the file within the commit */
+    static RowFile create(Table table, Content content, String commitId, int number) {
+        PartitionSpec spec = content.spec();
+        StructLike partition = content.partition();
         OutputFileFactory files = OutputFileFactory.builderFor(table, number, 0)
                 .operationId(commitId)
                 .format(FileFormat.PARQUET)
@@ -62,8 +68,9 @@ public final class RowFile {
                 .encryptingOutputFile();
         try {
             DataWriter<Record> writer = Parquet.writeData(output)
+                    .setAll(withoutDictionaries(content.plainColumns()))
                     .forTable(table)
-                    .schema(schema)
+                    .schema(content.schema())
                     .withSpec(spec)
                     .withPartition(partition)
                     .createWriterFunc(GenericParquetWriter::create)
@@ -72,6 +79,13 @@ public final class RowFile {
         } catch (IOException e) {
             throw unwritable(output, e);
         }
+    }
+
+    private static Map<String, String> withoutDictionaries(Set<String> columns) {
+        return columns.stream()
+                .collect(Collectors.toMap(
+                        column -> TableProperties.PARQUET_DICT_ENCODING_ENABLED_COLUMN_PREFIX + column,
+                        column -> "false"));
     }
 
     /** Others may have partitioned the table since; files of the first layout stay valid, and a rewrite sorts them in. */

@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.PartitionKey;
 import org.apache.iceberg.SortOrderComparators;
@@ -48,14 +50,21 @@ public final class RowFiles {
         final boolean hasFields;
         final PartitionKey partition;
         final InternalRecordWrapper wrapper;
+        final Set<String> plainColumns;
 
-        Target(Table table, FileShape shape) {
+        Target(Table table, FileShape shape, List<Record> sample) {
+            plainColumns = PlainColumns.of(shape.schema(), sample);
             this.table = table;
             this.shape = shape;
             hasFields = RowLayout.of(table).value().hasColumns();
             partition = new PartitionKey(shape.spec(), shape.schema());
             wrapper = new InternalRecordWrapper(shape.schema().asStruct());
         }
+    }
+
+    /** Shows rows that are about to be added. The first ones of a shape decide how its columns are encoded. */
+    public void expect(Table table, FileShape shape, Supplier<List<Record>> sample) {
+        targetFor(table, shape, sample);
     }
 
     /**
@@ -65,14 +74,7 @@ public final class RowFiles {
      * @param sizeBytes about what the row takes in memory
      */
     public long add(Table table, FileShape shape, Record row, long sizeBytes) {
-        Target current = target;
-        if (current == null || !current.shape.equals(shape)) {
-            if (current != null) {
-                endFiles(current);
-            }
-            current = new Target(table, shape);
-            target = current;
-        }
+        Target current = targetFor(table, shape, List::of);
         if (current.shape.order().isUnsorted()) {
             write(current, row);
         } else {
@@ -83,6 +85,18 @@ public final class RowFiles {
             }
         }
         return RowDigest.of(row, current.hasFields);
+    }
+
+    private Target targetFor(Table table, FileShape shape, Supplier<List<Record>> sample) {
+        Target current = target;
+        if (current == null || !current.shape.equals(shape)) {
+            if (current != null) {
+                endFiles(current);
+            }
+            current = new Target(table, shape, sample.get());
+            target = current;
+        }
+        return current;
     }
 
     private void endFiles(Target current) {
@@ -115,9 +129,11 @@ public final class RowFiles {
             PartitionKey partition = current.partition.copy();
             file = RowFile.create(
                     current.table,
-                    current.shape.schema(),
-                    current.shape.spec(),
-                    current.shape.spec().isUnpartitioned() ? null : partition,
+                    new RowFile.Content(
+                            current.shape.schema(),
+                            current.shape.spec(),
+                            current.shape.spec().isUnpartitioned() ? null : partition,
+                            current.plainColumns),
                     commitId,
                     all.size());
             all.add(file);
