@@ -10,11 +10,16 @@ import io.freshet.table.topic.TopicLog.OffsetRange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Looks up the records of a topic among the rows of a table. Records that were deleted or compacted since are not missed. */
+/**
+ * Looks up the records of a topic among the rows of a table, and finds rows of aborted records. Records that were deleted or compacted since are
+ * not missed.
+ */
 final class TopicComparison {
     private static final Duration POLL = Duration.ofMillis(200);
 
@@ -24,6 +29,7 @@ final class TopicComparison {
     private final List<String> findings;
     private final Map<Integer, Long> compared = new TreeMap<>();
     private final Map<Integer, Long> missing = new TreeMap<>();
+    private final Map<Integer, OffsetSet> committed = new HashMap<>();
 
     TopicComparison(
             StreamHead head,
@@ -53,16 +59,56 @@ final class TopicComparison {
                 ends.put(partition, end);
             }
         });
-        topic.seek(starts);
-        while (ends.entrySet().stream().anyMatch(end -> topic.position(end.getKey()) < end.getValue())) {
-            topic.poll(POLL).forEach(this::lookUp);
-        }
+        read(topic, starts, ends, this::lookUp);
         missing.forEach((partition, count) -> {
             if (count > accountedFor(partition)) {
                 findings.add("Partition " + partition + ": " + count + " records of the topic are not in the table");
             }
         });
+        findAborted(topic, starts, ends);
         return compared;
+    }
+
+    private static void read(
+            TopicLog topic, Map<Integer, Long> starts, Map<Integer, Long> ends, Consumer<ConsumerRecord<?, ?>> reader) {
+        topic.seek(starts);
+        while (starts.keySet().stream()
+                .anyMatch(partition -> topic.position(partition) < ends.getOrDefault(partition, 0L))) {
+            topic.poll(POLL).forEach(reader);
+        }
+    }
+
+    /** A row without a committed record is right if compaction has removed that. Only partitions with such rows are read again to tell. */
+    private void findAborted(TopicLog topic, Map<Integer, Long> starts, Map<Integer, Long> ends) {
+        Map<Integer, Long> suspect = new HashMap<>(starts);
+        suspect.entrySet()
+                .removeIf(start -> at(found, start.getKey()).offsets().countFrom(start.getValue())
+                        == committedRows(start.getKey()).countFrom(start.getValue()));
+        if (suspect.isEmpty()) {
+            return;
+        }
+        Map<Integer, LongSummaryStatistics> aborted = new TreeMap<>();
+        try (TopicLog all = topic.withAborted()) {
+            all.ranges()
+                    .forEach((partition, range) ->
+                            suspect.computeIfPresent(partition, (key, start) -> Math.max(start, range.start())));
+            read(all, suspect, ends, record -> {
+                if (record.offset() < ends.getOrDefault(record.partition(), 0L)
+                        && at(found, record.partition()).offsets().contains(record.offset())
+                        && !committedRows(record.partition()).contains(record.offset())) {
+                    aborted.computeIfAbsent(record.partition(), key -> new LongSummaryStatistics())
+                            .accept(record.offset());
+                }
+            });
+        }
+        aborted.forEach((partition, offsets) -> findings.add("Partition " + partition + ": " + offsets.getCount()
+                + " rows are of aborted transactions; they go with freshet table seek --to " + partition + ":"
+                + offsets.getMin()));
+    }
+
+    /** Offsets of the rows whose committed records were seen. */
+    private OffsetSet committedRows(int partition) {
+        return committed.computeIfAbsent(partition, key -> new OffsetSet());
     }
 
     /** Records that are in no table and need not be: those that were skipped, and dead letters that somebody has deleted. */
@@ -87,8 +133,9 @@ final class TopicComparison {
         }
         compared.merge(partition, 1L, Long::sum);
         OffsetSet offsets = at(found, partition).offsets();
-        if (!offsets.contains(record.offset())
-                && !at(letters, partition).offsets().contains(record.offset())) {
+        if (offsets.contains(record.offset())) {
+            committedRows(partition).add(record.offset());
+        } else if (!at(letters, partition).offsets().contains(record.offset())) {
             missing.merge(partition, 1L, Long::sum);
         }
     }

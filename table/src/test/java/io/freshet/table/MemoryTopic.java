@@ -6,17 +6,19 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /** A topic in memory, with gaps where a test wants them. Readers see what is appended later. */
 final class MemoryTopic {
-    private static final int RECORDS_PER_POLL = 7;
+    int recordsPerPoll = 7;
 
     private final String name;
     private final Map<Integer, Partition> partitions = new TreeMap<>();
@@ -28,6 +30,7 @@ final class MemoryTopic {
 
     private static final class Partition {
         final NavigableMap<Long, ConsumerRecord<byte @Nullable [], byte @Nullable []>> records = new TreeMap<>();
+        final Set<Long> aborted = new HashSet<>();
         long start;
         long end;
     }
@@ -59,6 +62,14 @@ final class MemoryTopic {
         partition(partition).end += count;
     }
 
+    void abort(int partition, long offset) {
+        partition(partition).aborted.add(offset);
+    }
+
+    void compactAway(int partition, long offset) {
+        partition(partition).records.remove(offset);
+    }
+
     void deleteBefore(int partition, long offset) {
         Partition from = partition(partition);
         from.start = offset;
@@ -83,12 +94,22 @@ final class MemoryTopic {
     }
 
     TopicLog open() {
-        return new Reader();
+        return new Reader(false);
     }
 
     /** Gives records in small pieces, as a consumer may. */
     private final class Reader implements TopicLog {
         private final Map<Integer, Long> positions = new HashMap<>();
+        private final boolean givesAborted;
+
+        Reader(boolean givesAborted) {
+            this.givesAborted = givesAborted;
+        }
+
+        @Override
+        public TopicLog withAborted() {
+            return new Reader(true);
+        }
 
         @Override
         public TopicIdentity identity() {
@@ -122,7 +143,8 @@ final class MemoryTopic {
                 Partition from = partition(partition);
                 List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> some =
                         from.records.tailMap(position).values().stream()
-                                .limit(RECORDS_PER_POLL)
+                                .filter(record -> givesAborted || !from.aborted.contains(record.offset()))
+                                .limit(recordsPerPoll)
                                 .toList();
                 polled.addAll(some);
                 return some.isEmpty() ? from.end : some.get(some.size() - 1).offset() + 1;

@@ -69,6 +69,28 @@ class RepairTest {
         assertThat(orders.check(warehouse).findings()).isEmpty();
     }
 
+    @Test
+    void rowsOfAbortedRecordsAreFoundAndGoWithASeekButThoseOfCompactedOnesAreRight() throws IOException {
+        try (Warehouse warehouse = Warehouse.create(folder)) {
+            add(10);
+            orders.publish(warehouse);
+            orders.topic.compactAway(0, 2);
+            requireSound(warehouse);
+
+            orders.topic.abort(0, 6);
+            orders.topic.abort(0, 7);
+            assertThat(orders.check(warehouse).findings())
+                    .containsExactly(
+                            "Partition 0: 2 rows are of aborted transactions; they go with freshet table seek --to 0:6");
+
+            new Seek(orders.table(warehouse), Tables.letters(warehouse, PublishedTopic.NAME), Randomness.secure())
+                    .run(orders.topic.open(), LogPoint.parse("0:6"));
+            orders.publish(warehouse);
+            requireSound(warehouse);
+            assertThat(orders.rows(warehouse)).hasSize(7);
+        }
+    }
+
     private void add(int count) {
         for (int i = 0; i < count; i++) {
             orders.topic.add(0, "a", "{\"v\": " + i + "}");

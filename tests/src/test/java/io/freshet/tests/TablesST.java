@@ -2,13 +2,18 @@
 package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.broker.server.WalDevices;
+import io.freshet.table.PublishSettings;
+import io.freshet.table.TableRange;
 import io.freshet.table.Tables;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.topic.ConsumerLog;
+import io.freshet.table.topic.TopicLog;
 import io.freshet.table.upkeep.Upkeep;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.iceberg.Snapshot;
@@ -147,6 +153,25 @@ class TablesST {
         assertThat(sum(report, "rows")).isEqualTo(committed);
         assertThat(sum(report, "compared")).isEqualTo(committed);
         assertThat(sum(report, "gaps")).as("aborted records and markers").isGreaterThan(committed);
+    }
+
+    @Test
+    void rowsOfAbortedTransactionsAreFound() {
+        write(30);
+        Map<String, String> client = Map.of("bootstrap.servers", server.bootstrap());
+        TableName name = TableName.parse("topics.orders");
+        PublishSettings settings = PublishSettings.of("orders", name, Map.of()).endingWhenCaughtUp(true);
+        try (Warehouse warehouse = Warehouse.create(folder.resolve("warehouse"));
+                TopicLog log = ConsumerLog.open("orders", client);
+                TopicLog all = log.withAborted()) {
+            Tables.publish(warehouse, all, settings, () -> false, commit -> {});
+
+            await().untilAsserted(() -> assertThat(
+                            Tables.verify(warehouse, name, TableRange.WHOLE, Optional.of(client), Map.of())
+                                    .findings())
+                    .hasSize(PARTITIONS)
+                    .allMatch(finding -> finding.contains("10 rows are of aborted transactions")));
+        }
     }
 
     /** Afterwards each Parquet file belongs to a snapshot. */

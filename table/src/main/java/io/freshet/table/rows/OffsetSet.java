@@ -25,6 +25,19 @@ public final class OffsetSet {
         return chunk != null && chunk.get(bit(offset));
     }
 
+    /** How many there are from {@code startOffset} on. */
+    public long countFrom(long startOffset) {
+        long first = startOffset >> CHUNK_BITS;
+        long count = 0;
+        for (Map.Entry<Long, BitSet> chunk : chunks.entrySet()) {
+            if (chunk.getKey() >= first) {
+                int from = chunk.getKey() == first ? bit(startOffset) : 0;
+                count += chunk.getValue().get(from, 1 << CHUNK_BITS).cardinality();
+            }
+        }
+        return count;
+    }
+
     private static int bit(long offset) {
         return (int) (offset & ((1 << CHUNK_BITS) - 1));
     }

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -26,20 +27,27 @@ public final class ConsumerLog implements TopicLog {
     private static final String ANSWER_TIMEOUT_MS = "30000";
 
     private final String topic;
+    private final Map<String, ?> clientSettings;
     private final Admin admin;
     private final KafkaConsumer<byte[], byte[]> consumer;
 
-    private ConsumerLog(String topic, Admin admin, KafkaConsumer<byte[], byte[]> consumer) {
+    private ConsumerLog(
+            String topic, Map<String, ?> clientSettings, Admin admin, KafkaConsumer<byte[], byte[]> consumer) {
         this.topic = topic;
+        this.clientSettings = clientSettings;
         this.admin = admin;
         this.consumer = consumer;
     }
 
     /** @param clientSettings of Kafka's clients: servers and how to log in */
     public static ConsumerLog open(String topic, Map<String, ?> clientSettings) {
+        return open(topic, clientSettings, IsolationLevel.READ_COMMITTED);
+    }
+
+    private static ConsumerLog open(String topic, Map<String, ?> clientSettings, IsolationLevel isolation) {
         Map<String, Object> settings = new HashMap<>(clientSettings);
         settings.put("enable.auto.commit", "false");
-        settings.put("isolation.level", "read_committed");
+        settings.put("isolation.level", isolation.toString());
         settings.put("auto.offset.reset", "none");
         settings.put("allow.auto.create.topics", "false");
         settings.remove("group.id");
@@ -54,6 +62,7 @@ public final class ConsumerLog implements TopicLog {
         try {
             return new ConsumerLog(
                     topic,
+                    clientSettings,
                     admin,
                     new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
         } catch (KafkaException e) {
@@ -65,7 +74,12 @@ public final class ConsumerLog implements TopicLog {
     /** Another topic by the same connections; this log must not be used any more. */
     public ConsumerLog about(String other) {
         consumer.unsubscribe();
-        return new ConsumerLog(other, admin, consumer);
+        return new ConsumerLog(other, clientSettings, admin, consumer);
+    }
+
+    @Override
+    public TopicLog withAborted() {
+        return open(topic, clientSettings, IsolationLevel.READ_UNCOMMITTED);
     }
 
     private static FreshetException failed(String what, Throwable error) {

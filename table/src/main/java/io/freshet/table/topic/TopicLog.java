@@ -31,6 +31,9 @@ public interface TopicLog extends AutoCloseable {
     /** The offset after all that {@link #poll} has returned or passed over. */
     long position(int partition);
 
+    /** Another reader of this topic, which also gives records of aborted transactions. The caller closes it. */
+    TopicLog withAborted();
+
     @Override
     void close();
 
