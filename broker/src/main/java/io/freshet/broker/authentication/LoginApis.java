@@ -2,11 +2,18 @@
 package io.freshet.broker.authentication;
 
 import io.freshet.broker.api.ApiRouter;
+import io.freshet.broker.api.Audit;
 import io.freshet.broker.api.Replies;
 import io.freshet.metadata.ClusterController;
+import io.freshet.protocol.KafkaRequest;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.errors.IllegalSaslStateException;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterUserScramCredentialsRequest;
 import org.apache.kafka.common.requests.AlterUserScramCredentialsResponse;
 import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
@@ -39,12 +46,27 @@ public final class LoginApis {
                     request.respond(new DescribeUserScramCredentialsResponse(
                             image.get().scram().describe(asked)));
                 })
-                .register(
-                        ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-                        request -> Replies.whenDone(
-                                request,
-                                controller.alterScramCredentials(
-                                        ((AlterUserScramCredentialsRequest) request.body()).data()),
-                                AlterUserScramCredentialsResponse::new));
+                .register(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, request -> alter(request, controller));
+    }
+
+    private static void alter(KafkaRequest request, ClusterController controller) {
+        var changes = ((AlterUserScramCredentialsRequest) request.body()).data();
+        Replies.whenDone(request, controller.alterScramCredentials(changes), answer -> {
+            Set<String> changed = answer.results().stream()
+                    .filter(result -> result.errorCode() == Errors.NONE.code())
+                    .map(AlterUserScramCredentialsResult::user)
+                    .collect(Collectors.toSet());
+            changes.deletions().stream()
+                    .filter(one -> changed.contains(one.name()))
+                    .forEach(one -> Audit.changed(request, "deleted " + password(one.mechanism(), one.name())));
+            changes.upsertions().stream()
+                    .filter(one -> changed.contains(one.name()))
+                    .forEach(one -> Audit.changed(request, "set " + password(one.mechanism(), one.name())));
+            return new AlterUserScramCredentialsResponse(answer);
+        });
+    }
+
+    private static String password(byte mechanism, String user) {
+        return "the " + ScramMechanism.fromType(mechanism).mechanismName() + " password of user " + user;
     }
 }

@@ -6,6 +6,11 @@ import io.freshet.broker.api.Audit;
 import io.freshet.broker.api.Replies;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.KafkaRequest;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterClientQuotasRequest;
@@ -29,11 +34,25 @@ public record QuotaApis(MetadataNode metadata) {
     private void alter(KafkaRequest request) {
         AlterClientQuotasRequest body = (AlterClientQuotasRequest) request.body();
         Replies.whenDone(request, metadata.controller().alterClientQuotas(body.data()), altered -> {
-            AlterClientQuotasResponse response = new AlterClientQuotasResponse(altered);
-            if (!body.validateOnly() && response.errorCounts().containsKey(Errors.NONE)) {
-                Audit.changed(request, "changed quotas: " + body.entries());
+            if (!body.validateOnly()) {
+                audit(request, body, altered);
             }
-            return response;
+            return new AlterClientQuotasResponse(altered);
         });
+    }
+
+    private static void audit(
+            KafkaRequest request, AlterClientQuotasRequest body, AlterClientQuotasResponseData answer) {
+        Set<Map<String, String>> changed = new HashSet<>();
+        for (var entry : answer.entries()) {
+            if (entry.errorCode() == Errors.NONE.code()) {
+                Map<String, String> entity = new HashMap<>(); // the name of a default is null
+                entry.entity().forEach(part -> entity.put(part.entityType(), part.entityName()));
+                changed.add(entity);
+            }
+        }
+        body.entries().stream()
+                .filter(change -> changed.contains(change.entity().entries()))
+                .forEach(change -> Audit.changed(request, "changed quotas: " + change));
     }
 }
