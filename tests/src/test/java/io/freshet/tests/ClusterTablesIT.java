@@ -14,7 +14,6 @@ import io.freshet.table.TableReport.PartitionReport;
 import io.freshet.table.Tables;
 import io.freshet.table.catalog.CatalogAddress;
 import io.freshet.table.catalog.TableName;
-import io.freshet.table.service.WriterMain;
 import io.freshet.table.store.ClientFiles;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -186,7 +185,7 @@ class ClusterTablesIT {
     private static List<ProcessHandle> writers() {
         return ProcessHandle.current()
                 .children()
-                .filter(child -> child.info().commandLine().orElse("").endsWith(WriterMain.class.getName()))
+                .filter(FreshetProcess::isTableWriter)
                 .toList();
     }
 

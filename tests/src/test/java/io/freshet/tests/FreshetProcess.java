@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
+import io.freshet.table.service.WriterMain;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -148,6 +150,16 @@ final class FreshetProcess implements AutoCloseable {
 
     boolean isAlive() {
         return process.isAlive();
+    }
+
+    /** The process that writes this server's tables, if one runs. */
+    Optional<ProcessHandle> tableWriter() {
+        return process.children().filter(FreshetProcess::isTableWriter).findFirst();
+    }
+
+    /** False for one that has ended, even if nobody has collected its exit code. */
+    static boolean isTableWriter(ProcessHandle process) {
+        return process.info().commandLine().orElse("").endsWith(WriterMain.class.getName());
     }
 
     /** Milliseconds from the start of the process to its welcome. */

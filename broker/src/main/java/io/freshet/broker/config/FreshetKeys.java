@@ -43,6 +43,7 @@ public final class FreshetKeys {
     public static final String CONSOLE_SCHEMA_REGISTRY = "console.schema.registry";
     public static final String TABLE_WAREHOUSE_URI = "table.warehouse.uri";
     public static final String TABLE_WRITER_PROCESS = "table.writer.process";
+    public static final String TABLE_MAINTENANCE_INTERVAL_MS = "table.maintenance.interval.ms";
     public static final String TABLE_CATALOG_ACCESS = "table.catalog.access";
     public static final String CONTROLLED_SHUTDOWN_TIMEOUT_MS = "controlled.shutdown.timeout.ms";
     public static final String BROKER_DRAINED = MemberState.DRAINED_CONFIG;
@@ -223,6 +224,14 @@ public final class FreshetKeys {
                     MEDIUM,
                     "Whether tables are written by a second process, which gets only the CPU that others leave. If"
                             + " false they share the broker's heap and priority: that takes less memory, and slows clients.")
+            .define(
+                    TABLE_MAINTENANCE_INTERVAL_MS,
+                    LONG,
+                    3_600_000L,
+                    ConfigDef.Range.between(1_000L, 30 * 86_400_000L),
+                    LOW,
+                    "Mean time in ms after which a table's small files are joined again, its old snapshots expire and"
+                            + " files that nobody knows are deleted.")
             .define(
                     TABLE_CATALOG_ACCESS,
                     STRING,

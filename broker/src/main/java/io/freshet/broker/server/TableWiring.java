@@ -173,7 +173,8 @@ final class TableWiring implements AutoCloseable {
                                     runtime.scheduler(),
                                     runtime.randomness(),
                                     runtime.meters()),
-                            writing());
+                            writing(),
+                            config.kafka().getLong(FreshetKeys.TABLE_MAINTENANCE_INTERVAL_MS));
             service = known;
         }
         return known;

@@ -12,8 +12,12 @@ public interface TableEngine {
      */
     void check(String topic, Map<String, String> settings);
 
-    /** Starts without any topic. The caller closes it, before what {@code host} gives. */
-    TableService start(TableHost host, Writing writing);
+    /**
+     * Starts without any topic. The caller closes it, before what {@code host} gives.
+     *
+     * @param maintenanceIntervalMs mean time after which each table is compacted and cleaned again
+     */
+    TableService start(TableHost host, Writing writing, long maintenanceIntervalMs);
 
     /** Where records become rows. */
     enum Writing {

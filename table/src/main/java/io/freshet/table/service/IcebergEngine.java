@@ -15,7 +15,7 @@ public final class IcebergEngine implements TableEngine {
     }
 
     @Override
-    public TableService start(TableHost host, Writing writing) {
-        return new TablePublishers(host, writing);
+    public TableService start(TableHost host, Writing writing, long maintenanceIntervalMs) {
+        return new TablePublishers(host, writing, maintenanceIntervalMs);
     }
 }

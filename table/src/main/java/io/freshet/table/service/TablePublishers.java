@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -35,12 +34,12 @@ final class TablePublishers implements TableService {
     private static final int MAX_TOPICS = 100_000;
     private static final int QUESTION_THREADS = 4;
     private static final int MAX_QUESTIONS = 256;
-    private static final long UPKEEP_MS = TimeUnit.HOURS.toMillis(1);
 
     private static final Duration LAST_COMMITS = Duration.ofSeconds(8);
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(2);
 
     private final TableHost host;
+    private final long maintenanceIntervalMs;
     private final HostWarehouse tables;
     private final FollowedTopic.Parts parts;
     private final TableQueries queries;
@@ -54,8 +53,9 @@ final class TablePublishers implements TableService {
     private final Map<String, FollowedTopic> followed = new HashMap<>();
     private boolean isClosed;
 
-    TablePublishers(TableHost host, TableEngine.Writing writing) {
+    TablePublishers(TableHost host, TableEngine.Writing writing, long maintenanceIntervalMs) {
         this.host = host;
+        this.maintenanceIntervalMs = maintenanceIntervalMs;
         useOwnLibraries();
         tables = HostWarehouse.open(host);
         Warehouse warehouse = tables.warehouse();
@@ -122,7 +122,7 @@ final class TablePublishers implements TableService {
 
     /** Spread over the time, so that a server's tables do not come all at once. */
     private void maintainLater(FollowedTopic topic) {
-        long delayMs = UPKEEP_MS / 2 + host.randomness().nextLong(UPKEEP_MS);
+        long delayMs = maintenanceIntervalMs / 2 + host.randomness().nextLong(maintenanceIntervalMs);
         host.scheduler().schedule(delayMs, () -> {
             if (topic.isStopped()) {
                 return;
