@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,7 +54,7 @@ public final class TablesBench {
         this.rounds = rounds;
     }
 
-    /** Arguments: distribution, folder for data, tables, MiB/s, seconds of a phase, rounds, and where tables are written: beside, inside or apart. */
+    /** Arguments: distribution, folder for data, tables, MiB/s, seconds of a phase, rounds, where tables are written (beside, inside or apart), and the lag of the loaded topic. */
     public static void main(String[] a) throws Exception {
         Path work = Files.createDirectories(Path.of(a[1]));
         int httpPort = ServerProcess.freePort();
@@ -72,7 +74,7 @@ public final class TablesBench {
             if (!topics.isEmpty()) {
                 bench.freshness(admin, topics);
             }
-            bench.createTopics();
+            bench.createTopics(a[7]);
             int recordsPerSecond = (int) (Double.parseDouble(a[3]) * RECORDS_PER_MIB);
             if (a[6].equals("apart")) {
                 try (ServerProcess writer =
@@ -131,17 +133,15 @@ public final class TablesBench {
     }
 
     /** Without the second broker their leader writes their tables. */
-    private void createTopics() throws Exception {
+    private void createTopics(String lagMs) throws Exception {
         Workloads on = new Workloads(server);
-        on.createTopic(
-                "tail", PARTITIONS, Map.of("table.lag.ms", Long.toString(LAG_MS / 2), "table.brokers", TableBroker.ID));
+        on.createTopic("tail", PARTITIONS, Map.of("table.lag.ms", lagMs, "table.brokers", TableBroker.ID));
         for (String topic : BACKLOGS) {
             on.createTopic(topic, 2, Map.of("table.value.format", "json", "table.brokers", TableBroker.ID));
         }
     }
 
     private void besideClients(Admin admin, int recordsPerSecond) throws Exception {
-
         try (TailLoad tail = new TailLoad(server.bootstrap(), "tail", PARTITIONS, recordsPerSecond, LINGER_MS)) {
             fillBacklogs();
             set(admin, "tail", Map.of("table.enable", "true"));
@@ -153,13 +153,26 @@ public final class TablesBench {
             // Each phase with the table begins behind, by all that was written in the phase without it.
             load.compare("table", () -> publish(admin, List.of("tail")), phaseMs, rounds);
             load.compare("backlog", () -> catchUp(admin), phaseMs, rounds);
+            load.compare("control", this::useIdleCpu, phaseMs, rounds);
+        }
+    }
+
+    /** Work that has nothing to do with the broker, at the writer's priority: what it costs the load is the machine's doing. */
+    private void useIdleCpu() throws IOException, InterruptedException {
+        Process busy = new ProcessBuilder("chrt", "--idle", "0", "gzip")
+                .redirectInput(new File("/dev/urandom"))
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            Thread.sleep(phaseMs);
+        } finally {
+            busy.destroyForcibly().waitFor();
         }
     }
 
     private void fillBacklogs() {
         try (KafkaProducer<String, String> producer = producer()) {
             for (String topic : BACKLOGS) {
-
                 for (long id = 0; id < phaseMs * BACKLOG_RECORDS_PER_MS; id++) {
                     producer.send(new ProducerRecord<>(topic, order(id)));
                 }
