@@ -123,6 +123,26 @@ class UpkeepTest {
         }
     }
 
+    @Test
+    void metadataThatCommitsHaveDeletedAreNotLookedFor() {
+        PublishedTopic orders = new PublishedTopic("string", "json");
+        Collection<String> read = new ConcurrentLinkedQueue<>();
+        try (Warehouse warehouse = FaultyWarehouse.noting(folder, read)) {
+            orders.table(warehouse)
+                    .updateProperties()
+                    .set("write.metadata.previous-versions-max", "1")
+                    .commit();
+            publishOneByOne(orders, warehouse, 3);
+            read.clear();
+
+            maintain(orders, warehouse, Duration.ZERO);
+
+            assertThat(read.stream().filter(file -> file.endsWith(".metadata.json")))
+                    .isNotEmpty()
+                    .allMatch(file -> Files.exists(Path.of(file.replaceFirst("^file:", ""))));
+        }
+    }
+
     private static void publishOneByOne(PublishedTopic orders, Warehouse warehouse, int records) {
         for (int i = 0; i < records; i++) {
             orders.topic.add(0, "k", "{\"v\": " + i + "}");

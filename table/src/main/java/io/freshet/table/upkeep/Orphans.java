@@ -15,8 +15,10 @@ import org.apache.iceberg.ManifestFiles;
 import org.apache.iceberg.ManifestReader;
 import org.apache.iceberg.ReachableFileUtil;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.io.FileInfo;
 import org.apache.iceberg.io.SupportsPrefixOperations;
+import org.apache.iceberg.util.PropertyUtil;
 import org.apache.iceberg.util.Tasks;
 import org.apache.iceberg.util.ThreadPools;
 import org.slf4j.Logger;
@@ -71,7 +73,10 @@ final class Orphans {
     }
 
     private void keepAllOfTable() {
-        ReachableFileUtil.metadataFileLocations(table, true).forEach(this::keep);
+        // Where commits delete old metadata, Iceberg would look for each of those files in vain, and log an error.
+        boolean keepsAllMetadata = !PropertyUtil.propertyAsBoolean(
+                table.properties(), TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, false);
+        ReachableFileUtil.metadataFileLocations(table, keepsAllMetadata).forEach(this::keep);
         ReachableFileUtil.manifestListLocations(table).forEach(this::keep);
         ReachableFileUtil.statisticsFilesLocations(table).forEach(this::keep);
         keep(ReachableFileUtil.versionHintLocation(table));
