@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes large files past the page cache (O_DIRECT). Filling the page cache takes more CPU than all else that a broker does with a
- * byte, and brokers have caches of their own. Bytes go through an aligned buffer, of which there is one for each transfer under way.
+ * Reads and writes large files past the page cache (O_DIRECT). Filling the page cache can take half of a busy broker's
+ * CPU, and brokers have caches of their own. Bytes go through an aligned buffer, of which there is one for each transfer under way.
  * Blocking; safe for use by many threads.
  */
 final class DirectIo {
