@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.freshet</groupId>
   <artifactId>freshet-tools</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Freshet: Kafka's command line tools</name>
   <description>Collects Kafka's own tools with their own versions of everything: they are never mixed with the server's class
