@@ -25,6 +25,7 @@
     <module>protocol</module>
     <module>console</module>
     <module>broker</module>
+    <module>server</module>
     <module>table</module>
     <module>cli</module>
     <module>bin/tools</module>
@@ -127,6 +128,8 @@
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-table</artifactId><version>${project.version}</version></dependency>
 

@@ -66,6 +66,17 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The fakes, for the tests of the server and of features. Also built when tests are skipped, because Maven still resolves it. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fakes</id>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><skip>false</skip><includes><include>io/freshet/broker/fake/**</include></includes></configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

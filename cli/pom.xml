@@ -17,6 +17,7 @@
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-storage</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-metadata</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-table</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>

@@ -12,6 +12,7 @@
   <name>Freshet: tests</name>
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-cli</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>

@@ -10,7 +10,7 @@ work=${WORK:-$root/tests/target/scale}
 . "$root/bin/freshet-env.sh"
 freshet_java
 if [ ! -f "$root/tests/target/bench.cp" ] || [ -z "${NO_BUILD:-}" ]; then
-  (cd "$root" && mvn -q -Dquick -DskipTests -pl tests -am compile dependency:build-classpath -Dmdep.outputFile="$root/tests/target/bench.cp" -Dmdep.includeScope=runtime)
+  (cd "$root" && mvn -q -Dquick -Dmaven.test.skip=true -pl tests -am test-compile dependency:build-classpath -Dmdep.outputFile="$root/tests/target/bench.cp" -Dmdep.includeScope=runtime)
 fi
 mkdir -p "$work"
 heap=${HEAP:-2g}
