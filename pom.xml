@@ -40,7 +40,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Libraries: one place for every version; why each is here stands in docs/dependencies.md. -->
+    <!-- Libraries: one place for every version; why each is here stands in docs/reference/dependencies.md. -->
     <kafka.version>4.4.0</kafka.version>
     <kafka.tools.version>4.3.1</kafka.tools.version>
     <netty.version>4.1.137.Final</netty.version>

@@ -1,4 +1,4 @@
-# Alerts for Prometheus: name this file under rule_files. Each description says what to do first; docs/metrics.md explains the series.
+# Alerts for Prometheus: name this file under rule_files. Each description says what to do first; docs/reference/metrics.md explains the series.
 groups:
   - name: freshet
     rules:
@@ -22,7 +22,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partitions have no leader"
-          description: Their broker is gone and nobody may take over yet. docs/failures.md says what they wait for.
+          description: Their broker is gone and nobody may take over yet. docs/operations/failures.md says what they wait for.
       - alert: FreshetWalFailed
         expr: freshet_storage_wal_failed > 0
         for: 30s

@@ -122,7 +122,7 @@ final class UpCommand implements Callable<Integer> {
         if (brokers != null && isSecure) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "--secure shows one broker: leave --brokers out, or secure a cluster as docs/security.md says");
+                    "--secure shows one broker: leave --brokers out, or secure a cluster as docs/guides/security.md says");
         }
         if (brokers != null) {
             return new FleetRun(fleet(brokers), out).untilStopped();

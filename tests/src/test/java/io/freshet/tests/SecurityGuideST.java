@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows {@code docs/security.md}: the commands are read from that page and run as they stand there, but for their ports. The server has the
+ * Follows {@code docs/guides/security.md}: the commands are read from that page and run as they stand there, but for their ports. The server has the
  * settings of later sections from the start on.
  */
 class SecurityGuideST {
@@ -37,7 +37,7 @@ class SecurityGuideST {
         for (String part : DISTRIBUTED) {
             Files.createSymbolicLink(folder.resolve(part), distribution.resolve(part));
         }
-        page = Files.readString(distribution.resolve("docs/security.md"));
+        page = Files.readString(distribution.resolve("docs/guides/security.md"));
         for (String port : List.of("9092", "9093", "9094")) {
             page = page.replace(":" + port, ":" + FreshetProcess.freePort());
         }

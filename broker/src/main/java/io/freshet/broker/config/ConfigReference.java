@@ -4,7 +4,7 @@ package io.freshet.broker.config;
 import java.util.Locale;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Writes docs/configuration.md from the definitions; a test keeps the file fresh. */
+/** Writes docs/reference/configuration.md from the definitions; a test keeps the file fresh. */
 final class ConfigReference {
     private static final String AFTER_THE_TABLE = """
 

@@ -63,7 +63,7 @@ final class KeyCheck {
             } else if (near.isPresent()) {
                 complaints.add("'" + key + "' is not a configuration key; did you mean '" + near.get() + "'?");
             } else if (OWN_PREFIXES.stream().anyMatch(key::startsWith)) {
-                complaints.add("'" + key + "' is not a configuration key; docs/configuration.md lists those there are");
+                complaints.add("'" + key + "' is not a configuration key; docs/reference/configuration.md lists those there are");
             } else {
                 foreign.add(key);
             }

@@ -196,7 +196,7 @@ public final class HttpGate implements WebGate, MetadataNode.ImageListener, Auto
         Served now = served;
         if (now == null || now.logins == null) {
             return CompletableFuture.failedFuture(
-                    new FreshetException(ErrorKind.INVALID, "Nobody logs in here; docs/security.md says when"));
+                    new FreshetException(ErrorKind.INVALID, "Nobody logs in here; docs/guides/security.md says when"));
         }
         return now.logins.login(user, password, visitor.address()).thenApply(identity -> begin(user, identity));
     }

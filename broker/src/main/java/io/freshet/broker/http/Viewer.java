@@ -55,7 +55,7 @@ public record Viewer(@Nullable Caller caller, Rights rights) {
                     ErrorKind.DENIED,
                     caller.principal() + " has not the right to " + operation + " on the " + word(type)
                             + (type == ResourceType.CLUSTER ? "" : " " + name)
-                            + "; ask an operator for it (bin/kafka-acls.sh, docs/security.md)");
+                            + "; ask an operator for it (bin/kafka-acls.sh, docs/guides/security.md)");
         }
     }
 
@@ -79,7 +79,7 @@ public record Viewer(@Nullable Caller caller, Rights rights) {
         if (caller == null) {
             throw new FreshetException(
                     ErrorKind.DENIED,
-                    "This console changes nothing, since it asks nobody for a login; see docs/security.md");
+                    "This console changes nothing, since it asks nobody for a login; see docs/guides/security.md");
         }
     }
 

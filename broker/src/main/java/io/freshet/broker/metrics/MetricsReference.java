@@ -4,7 +4,7 @@ package io.freshet.broker.metrics;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** Writes docs/metrics.md from {@link Series} and {@link OwnMeters}; a test keeps the file fresh. */
+/** Writes docs/reference/metrics.md from {@link Series} and {@link OwnMeters}; a test keeps the file fresh. */
 final class MetricsReference {
     private static final String BEGINNING = """
             # Metrics

@@ -4,7 +4,7 @@ package io.freshet.broker.metrics;
 import java.util.Arrays;
 import java.util.List;
 
-/** What the server's own meters mean, for docs/metrics.md. A test fails when a released one is missing here. */
+/** What the server's own meters mean, for docs/reference/metrics.md. A test fails when a released one is missing here. */
 final class OwnMeters {
     private OwnMeters() {}
 

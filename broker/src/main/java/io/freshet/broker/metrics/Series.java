@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * The series that boards and alerts for Kafka query, under the names of the JMX exporter as Strimzi sets it up, of kafka_exporter and of
- * kafka-lag-exporter. docs/metrics.md is made of this list.
+ * kafka-lag-exporter. docs/reference/metrics.md is made of this list.
  */
 public enum Series {
     BYTES_IN(COUNTER, "kafka_server_brokertopicmetrics_bytesin", "Bytes appended", "topic"),

@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
-/** Holds docs/compatibility.md against the code. */
+/** Holds docs/reference/compatibility.md against the code. */
 class CompatibilityTableTest {
     private static final Pattern ROW =
             Pattern.compile("\\| (\\d+) \\| ([A-Z_]+) \\| (?:(\\d+)–(\\d+)|–) \\| (served|not yet) \\| (.*)\\|");
@@ -84,7 +84,7 @@ class CompatibilityTableTest {
 
     private static Map<String, Matcher> rows() throws IOException {
         Map<String, Matcher> rows = new TreeMap<>();
-        for (String line : Files.readAllLines(Path.of("..", "docs", "compatibility.md"))) {
+        for (String line : Files.readAllLines(Path.of("..", "docs", "reference", "compatibility.md"))) {
             Matcher row = ROW.matcher(line);
             if (row.matches()) {
                 assertThat(rows.put(row.group(1) + " " + row.group(2), row))

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class ConfigReferenceTest {
-    private static final Path FILE = Path.of("..", "docs", "configuration.md");
+    private static final Path FILE = Path.of("..", "docs", "reference", "configuration.md");
 
     @Test
     void theReferenceIsFresh() throws IOException {

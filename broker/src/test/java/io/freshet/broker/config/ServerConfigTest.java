@@ -52,7 +52,7 @@ class ServerConfigTest {
     @Test
     void aKeyThatResemblesNothingGetsNoSuggestion() {
         assertRefused(
-                "storage.bucket.name", "x", "'storage.bucket.name' is not a configuration key; docs/configuration.md");
+                "storage.bucket.name", "x", "'storage.bucket.name' is not a configuration key; docs/reference/configuration.md");
         assertRefused("retention.ms", "1", "did you mean 'log.retention.ms'");
 
         Map<String, String> values = minimal();

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MetricsReferenceTest {
-    private static final Path FILE = Path.of("..", "docs", "metrics.md");
+    private static final Path FILE = Path.of("..", "docs", "reference", "metrics.md");
     private static final Path RELEASED = Path.of("..", "cli", "src", "test", "resources", "released-names.txt");
 
     @Test

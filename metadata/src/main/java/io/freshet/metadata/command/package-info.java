@@ -7,7 +7,7 @@
  * …CommandTypes} files and its list {@code ALL} (say there whether it is repeatable, not logged, or worth nothing when late);
  * a rule in {@code ActiveController}; and a sample in {@code CommandSamples} of the tests, which then check its encoding.
  * Callers use {@code ClusterController.submit}, or a method of that interface where it helps them. Numbers stand in
- * docs/formats.md. A changed body is a new version of the type ({@code atVersion}): the codec asks writer or reader for {@code
+ * docs/reference/formats.md. A changed body is a new version of the type ({@code atVersion}): the codec asks writer or reader for {@code
  * version()} and must still write and read the older ones, as a sender falls back to what the receiver knows.
  */
 @NullMarked

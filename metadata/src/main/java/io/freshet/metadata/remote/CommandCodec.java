@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Frames of commands and answers. Big-endian; byte table and numbers in docs/formats.md. The decoder is total: damage of any
+ * Frames of commands and answers. Big-endian; byte table and numbers in docs/reference/formats.md. The decoder is total: damage of any
  * kind is a FreshetException INVALID that names what is wrong, never another exception.
  */
 final class CommandCodec {

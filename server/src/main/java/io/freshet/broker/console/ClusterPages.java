@@ -171,7 +171,7 @@ public final class ClusterPages implements WebRoute {
     }
 
     private static CompletableFuture<?> missing(WebRequest request) {
-        throw new FreshetException(ErrorKind.MISSING, "Nothing is at " + request.path() + "; see docs/console.md");
+        throw new FreshetException(ErrorKind.MISSING, "Nothing is at " + request.path() + "; see docs/guides/console.md");
     }
 
     private static WebReply json(Object page) {

@@ -175,7 +175,7 @@ record OverviewPages(ClusterView view, QuorumFacts quorum, NodeEvents past, Abou
                         .forEach(complaint -> problems.add(new Problem(
                                 "bad",
                                 "Broker " + id + ": " + complaint,
-                                "See docs/failures.md, and the broker's log"))));
+                                "See docs/operations/failures.md, and the broker's log"))));
         quorum.late()
                 .forEach(voter -> problems.add(new Problem(
                         "note",

@@ -69,7 +69,7 @@ record HttpWiring(
         if (gate.asksForLogin() && tls == null && !config.isHttpForThisMachine()) {
             LOG.warn(
                     "http.listener={} takes passwords from other machines without TLS: write https:// before the"
-                            + " address, as docs/security.md says",
+                            + " address, as docs/guides/security.md says",
                     config.httpListener());
         }
     }

@@ -25,7 +25,7 @@ export function Access() {
   const part = (title, rows, columns, none, command) => html`<h2>${title}</h2>${rows.length > 0 ? html`<${Rows} columns=${columns} rows=${rows} label=${title} />` : html`<p class="quiet">${none}</p><${Command} text=${command} />`}`;
   return html`<${Page} title="Access"><${Loaded} from=${from}>${(access) => html`
     ${part("Users that log in by SCRAM", Object.entries(access.users), USERS, "None. Make one:", `bin/kafka-configs.sh --bootstrap-server ${at} --alter --entity-type users --entity-name alice --add-config 'SCRAM-SHA-512=[password=…]'`)}
-    ${part("ACLs", access.acls, ACLS, cluster.data && !cluster.data.about.isSecured ? "None, and no authorizer is configured: whoever reaches the cluster may do everything. See docs/security.md. With one, let a user read by:" : "None. Let a user read a topic:", `bin/kafka-acls.sh --bootstrap-server ${at} --add --allow-principal User:alice --operation Read --topic hello`)}
+    ${part("ACLs", access.acls, ACLS, cluster.data && !cluster.data.about.isSecured ? "None, and no authorizer is configured: whoever reaches the cluster may do everything. See docs/guides/security.md. With one, let a user read by:" : "None. Let a user read a topic:", `bin/kafka-acls.sh --bootstrap-server ${at} --add --allow-principal User:alice --operation Read --topic hello`)}
     ${part("Quotas", Object.entries(access.quotas), QUOTAS, "None: no client is held back. Limit one:", `bin/kafka-configs.sh --bootstrap-server ${at} --alter --entity-type clients --entity-name my-client --add-config producer_byte_rate=1048576`)}
   `}<//><//>`;
 }

@@ -57,7 +57,7 @@ export function Cost() {
           <p><button type="button" onClick=${() =>
             download("cost.csv", csv(["topic", "total", "storage", "requests", "old reads", "between zones"], report.topics.map((row) => [row.topic, row.total, row.storage, row.requests, row.oldReads, row.betweenZones])))
           }>Download as CSV</button></p>`}
-      <p class="quiet">Prices: ${report.pricesAsOf}. Your own: <code>cost.price.*</code>, see docs/cost.md.</p>
+      <p class="quiet">Prices: ${report.pricesAsOf}. Your own: <code>cost.price.*</code>, see docs/guides/cost.md.</p>
       <details><summary>The same on the command line</summary><${Command} text=${`bin/freshet cost --http ${location.pathname === "/" ? location.host : "HOST:PORT"}`} /></details>
     `;
   }}<//><//>`;

@@ -17,8 +17,8 @@ function Forecast({ forecast }) {
   const lost = forecast.lost.length === 1 ? `broker ${forecast.lost[0]}` : `brokers ${forecast.lost.join(", ")}`;
   const taken = Object.entries(forecast.taken);
   return html`
-    ${forecast.voters > 0 && !forecast.keepsQuorum && html`<p class="notice bad"><strong>The metadata quorum would be lost:</strong> ${forecast.votersLeft} of ${forecast.voters} votes would be left, and nothing moves until more than half are back. Give more nodes a vote: see docs/cluster.md.</p>`}
-    ${forecast.waiting > 0 && html`<p class="notice bad"><strong>${plural(forecast.waiting, "partition")} would wait for ${lost}</strong>, since only its block WAL has their newest records. Nothing is lost while its volume is there. With the s3 lane others can take over at once: see docs/failures.md. Topics: ${forecast.waitingTopics.slice(0, 12).join(", ")}${forecast.waitingTopics.length > 12 ? " …" : ""}</p>`}
+    ${forecast.voters > 0 && !forecast.keepsQuorum && html`<p class="notice bad"><strong>The metadata quorum would be lost:</strong> ${forecast.votersLeft} of ${forecast.voters} votes would be left, and nothing moves until more than half are back. Give more nodes a vote: see docs/operations/cluster.md.</p>`}
+    ${forecast.waiting > 0 && html`<p class="notice bad"><strong>${plural(forecast.waiting, "partition")} would wait for ${lost}</strong>, since only its block WAL has their newest records. Nothing is lost while its volume is there. With the s3 lane others can take over at once: see docs/operations/failures.md. Topics: ${forecast.waitingTopics.slice(0, 12).join(", ")}${forecast.waitingTopics.length > 12 ? " …" : ""}</p>`}
     ${forecast.waiting === 0 && forecast.keepsQuorum && html`<p class="notice good">Every partition goes on elsewhere.</p>`}
     <${Facts} facts=${[
       ["Partitions that it leads", count(forecast.partitions)],
