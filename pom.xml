@@ -27,6 +27,7 @@
     <module>broker</module>
     <module>server</module>
     <module>table</module>
+    <module>recovery</module>
     <module>cli</module>
     <module>bin/tools</module>
     <module>bin</module>
@@ -130,6 +131,7 @@
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-recovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-table</artifactId><version>${project.version}</version></dependency>
 

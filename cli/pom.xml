@@ -13,12 +13,12 @@
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-common</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-objectstore</artifactId></dependency>
-    <dependency><groupId>io.freshet</groupId><artifactId>freshet-wal</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-storage</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-metadata</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-table</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-recovery</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>runtime</scope></dependency>

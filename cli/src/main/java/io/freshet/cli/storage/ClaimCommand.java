@@ -2,19 +2,15 @@
 package io.freshet.cli.storage;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.ownership.StoreOwner;
-import io.freshet.broker.server.OwnerObject;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.stream.ObjectKeys;
-import io.freshet.common.stream.StoreMark;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.recovery.OpenStore;
+import io.freshet.recovery.StoreClaim;
+import io.freshet.recovery.StoreClaim.Outcome;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -109,81 +105,51 @@ final class ClaimCommand implements Callable<Integer> {
     }
 
     private int claim(OpenStore store, String newOwner) {
-        OwnerObject present = OwnerObject.read(store.writable());
-        Optional<String> oldOwner = present.clusterId();
-        boolean isOurs = oldOwner.equals(Optional.of(newOwner));
-        long accepted = Math.max(acceptLoss == null ? 0 : acceptLoss, isOurs ? present.lossAcceptedTo() : 0);
-        StoreOwner wanted = new StoreOwner(newOwner, accepted, mark(present, isOurs));
-        List<ObjectStat> objects = describe(store, oldOwner, newOwner);
-        Optional<String> lacking = lackingWord(oldOwner, isOurs);
-        boolean isOldMirror =
-                present.mirrored().filter(id -> !id.equals(newOwner)).isPresent();
-        boolean isDone = present.said().equals(Optional.of(wanted)) && !isOldMirror;
-        boolean changes = lacking.isEmpty() && !isDone;
-        if (changes) {
-            OwnerObject.handOver(store.writable(), wanted, isOldMirror);
-        }
-        print.text(
-                lacking.map(word -> "Nothing was changed. " + word)
-                        .orElse(
-                                changes
-                                        ? "Done: the store belongs to cluster %s%s."
-                                        : "It is so already: the store belongs to cluster %s%s."),
-                newOwner,
-                accepted == 0 ? "" : ", which accepts that objects up to " + accepted + " may be missing");
+        StoreClaim claim = StoreClaim.prepare(store, new StoreClaim.Request(newOwner, from, acceptLoss));
+        describe(store, claim, newOwner);
+        Outcome outcome = claim.apply();
+        print.text(result(outcome, claim, newOwner));
         print.json(new Report(
                 store.describe(),
-                oldOwner.orElse(null),
+                claim.oldOwner().orElse(null),
                 newOwner,
-                accepted,
-                objects.size(),
-                objects.size() == OpenStore.KEYS_PER_PAGE,
-                changes));
-        return lacking.isPresent() ? NOTHING_CHANGED : 0;
+                claim.lossAcceptedTo(),
+                claim.objects().size(),
+                claim.hasMoreObjects(),
+                outcome == Outcome.CHANGED));
+        return outcome == Outcome.CHANGED || outcome == Outcome.UNCHANGED ? 0 : NOTHING_CHANGED;
     }
 
-    /** A word that was not given before counts from now on; the store stays the one that it is. */
-    private StoreMark mark(OwnerObject present, boolean isOurs) {
-        Optional<StoreMark> known = present.said().map(StoreOwner::mark);
-        if (known.isPresent() && isOurs && acceptLoss == null) {
-            return known.get();
-        }
-        long wordMs = Math.max(
-                System.currentTimeMillis(), known.map(StoreMark::wordMs).orElse(0L) + 1);
-        return new StoreMark(known.map(StoreMark::storeId).orElseGet(UUID::randomUUID), wordMs);
-    }
-
-    private List<ObjectStat> describe(OpenStore store, Optional<String> oldOwner, String newOwner) {
-        List<ObjectStat> objects = store.firstPage(ObjectKeys.DATA_PREFIX);
-        boolean isAll = objects.size() < OpenStore.KEYS_PER_PAGE;
+    private void describe(OpenStore store, StoreClaim claim, String newOwner) {
+        boolean isAll = !claim.hasMoreObjects();
         print.text("Object store %s", store.describe());
-        print.text("  belongs to: %s", oldOwner.map(id -> "cluster " + id).orElse("nobody that it names"));
+        print.text(
+                "  belongs to: %s", claim.oldOwner().map(id -> "cluster " + id).orElse("nobody that it names"));
         print.text("  is to belong to: cluster %s", newOwner);
         print.text(
                 "  holds: %s%d objects%s",
                 isAll ? "" : "more than ",
-                objects.size(),
-                objects.stream().mapToLong(ObjectStat::modifiedAtMs).max().stream()
+                claim.objects().size(),
+                claim.objects().stream().mapToLong(ObjectStat::modifiedAtMs).max().stream()
                         .mapToObj(ms -> (isAll ? ", the newest" : ", one") + " written at " + Instant.ofEpochMilli(ms))
                         .findFirst()
                         .orElse(""));
-        return objects;
     }
 
-    /** What the operator has to say before this is done; empty if it was said. */
-    private Optional<String> lackingWord(Optional<String> oldOwner, boolean isOurs) {
-        if (isOurs || (oldOwner.isPresent() && oldOwner.get().equals(from))) {
-            return Optional.empty();
-        }
-        if (oldOwner.isPresent()) {
-            return Optional.of("What cluster " + oldOwner.get()
-                    + " has in the store is lost to it, and deleted in time. If no node"
-                    + " of it runs or will be started again, repeat with: --from " + oldOwner.get());
-        }
-        return acceptLoss != null
-                ? Optional.empty()
-                : Optional.of(
-                        "A start claims a store that names nobody by itself, if it holds what the cluster knows. If it was"
-                                + " refused, and what is missing is lost for good, repeat with the --accept-loss that it named");
+    private static String result(Outcome outcome, StoreClaim claim, String newOwner) {
+        String oldOwner = claim.oldOwner().orElse("");
+        long accepted = claim.lossAcceptedTo();
+        String owner = "cluster " + newOwner
+                + (accepted == 0 ? "" : ", which accepts that objects up to " + accepted + " may be missing");
+        return switch (outcome) {
+            case CHANGED -> "Done: the store belongs to " + owner + ".";
+            case UNCHANGED -> "It is so already: the store belongs to " + owner + ".";
+            case NEEDS_FROM ->
+                "Nothing was changed. What cluster " + oldOwner
+                        + " has in the store is lost to it, and deleted in time. If no node of it runs or will be started again, repeat with: --from "
+                        + oldOwner;
+            case NEEDS_ACCEPT_LOSS ->
+                "Nothing was changed. A start claims a store that names nobody by itself, if it holds what the cluster knows. If it was refused, and what is missing is lost for good, repeat with the --accept-loss that it named";
+        };
     }
 }

@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.recovery.OpenStore;
 import io.freshet.storage.inspect.ObjectBytes;
 import io.freshet.storage.inspect.ObjectName;
 import java.io.File;

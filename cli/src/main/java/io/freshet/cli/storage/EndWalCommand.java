@@ -4,9 +4,8 @@ package io.freshet.cli.storage;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
-import io.freshet.storage.format.SlotObjects;
-import io.freshet.wal.s3.SlotFormat.SlotKey;
-import io.freshet.wal.s3.SlotFormat.SlotName;
+import io.freshet.recovery.MissingSlot;
+import io.freshet.recovery.OpenStore;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,11 +24,6 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 final class EndWalCommand implements Callable<Integer> {
-    /** Object ids begin at 1: no owner of a slot takes this fence for its own. */
-    private static final long NO_OBJECT_ID = 0;
-    /** A fence has no blocks: any size does. */
-    private static final int BLOCK_BYTES = 4096;
-
     @Mixin
     Printing print;
 
@@ -57,8 +51,9 @@ final class EndWalCommand implements Callable<Integer> {
                                 "'" + slot
                                         + "' is no key of a WAL slot; take it from the broker's log (wal/<broker>/<epoch>/<slot>)"));
         try (OpenStore store = OpenStore.open(storeOption.required())) {
-            long behind = slotsBehind(store, key);
-            boolean isEnded = acceptLoss && store.createFence(slot, new SlotObjects(BLOCK_BYTES).fence(fenceName(key)));
+            MissingSlot missing = MissingSlot.find(store, key);
+            long behind = missing.laterSlots();
+            boolean isEnded = acceptLoss && missing.endWal();
             if (isEnded) {
                 print.text(
                         "%s: the WAL ends here; %d slots behind it are given up. Brokers go on by themselves",
@@ -72,30 +67,5 @@ final class EndWalCommand implements Callable<Integer> {
             print.json(new Report(slot, behind, isEnded));
             return isEnded ? 0 : 1;
         }
-    }
-
-    private static SlotName fenceName(ObjectKeys.Slot key) {
-        return new SlotName(new SlotKey(key.brokerId(), key.brokerEpoch(), key.number()), key.brokerId(), NO_OBJECT_ID);
-    }
-
-    private long slotsBehind(OpenStore store, ObjectKeys.Slot key) {
-        if (store.stat(slot).isPresent()) {
-            throw new FreshetException(
-                    ErrorKind.INVALID,
-                    slot + " is in " + store.describe()
-                            + ": nothing is missing there. If it is damaged for good, keep a copy,"
-                            + " delete it, and repeat");
-        }
-        long[] count = {0};
-        store.forEachPage(
-                ObjectKeys.walPrefix(key.brokerId(), key.brokerEpoch()), slot, page -> count[0] += page.size());
-        if (count[0] == 0) {
-            throw new FreshetException(
-                    ErrorKind.INVALID,
-                    "No slot lies behind " + slot + " in " + store.describe()
-                            + ": nothing is lost there, and brokers end the"
-                            + " WAL by themselves. Check key and bucket");
-        }
-        return count[0];
     }
 }

@@ -5,6 +5,9 @@ import io.freshet.broker.inspect.StoragePages;
 import io.freshet.cli.http.HttpLogin;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.recovery.Fsck;
+import io.freshet.recovery.OpenStore;
+import io.freshet.recovery.Rebuild;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -107,10 +110,28 @@ final class FsckCommand implements Callable<Integer> {
         NodeClient node = new NodeClient(http, login);
         StoragePages.Overview overview = node.overview();
         String uri = storeOption.uri().orElse(overview.storageUri());
-        try (OpenStore store = OpenStore.open(uri);
-                ParallelReads reads = new ParallelReads(threads)) {
-            return new Fsck(print, node, overview, store, reads, deep).run();
+        try (OpenStore store = OpenStore.open(uri)) {
+            Fsck.Report report = Fsck.run(node, overview, store, threads, deep, new RecoveryOutput(print));
+            printVerified(report, overview.orphanGraceMs());
+            print.json(report);
+            return report.findingCount() == 0 ? 0 : 1;
         }
+    }
+
+    private void printVerified(Fsck.Report report, long orphanGraceMs) {
+        print.text(
+                "%d objects (%d bytes), %d streams, %d segments, %d slots of %d S3 WALs verified%s; %d retired objects wait for deletion, %d unknown ones are younger than the orphan grace of %d ms",
+                report.objects(),
+                report.objectBytes(),
+                report.streams(),
+                report.segments(),
+                report.slots(),
+                report.wals(),
+                report.deep() ? " to the last byte" : "",
+                report.retiredObjects(),
+                report.youngUnknownObjects(),
+                orphanGraceMs);
+        print.text(report.findingCount() == 0 ? "Clean" : report.findingCount() + " findings");
     }
 
     private int rebuild() {
@@ -119,11 +140,54 @@ final class FsckCommand implements Callable<Integer> {
                     ErrorKind.INVALID, "--rebuild needs --data DIR, a new directory for the metadata; name one");
         }
         String uri = storeOption.required();
-        try (OpenStore store = OpenStore.open(uri);
-                ParallelReads reads = new ParallelReads(threads)) {
+        try (OpenStore store = OpenStore.open(uri)) {
             Rebuild.Options options = new Rebuild.Options(
-                    data, nodeId, clusterId, map, acceptLoss, deep, uri, warehouse == null ? uri : warehouse);
-            return new Rebuild(print, store, reads, options).run();
+                    data, nodeId, clusterId, map, acceptLoss, deep, threads, uri, warehouse == null ? uri : warehouse);
+            Rebuild.Result result = Rebuild.run(store, options, new RecoveryOutput(print));
+            printFound(result.report());
+            printNextStep(result, options);
+            print.json(result.report());
+            return result.report().findingCount() == 0 ? 0 : 1;
         }
+    }
+
+    private void printFound(Rebuild.Report report) {
+        for (Rebuild.RebuiltStream stream : report.streams()) {
+            print.text(
+                    "%s-%d: stream %d, offsets [%d, %d) in %d segments, leader epoch %d",
+                    stream.topic(),
+                    stream.partition(),
+                    stream.streamId(),
+                    stream.startOffset(),
+                    stream.endOffset(),
+                    stream.segments(),
+                    stream.leaderEpoch());
+        }
+        report.tables().forEach(table -> print.text("%s: table, %s", table.name(), table.metadata()));
+        print.text(
+                "%d streams from %d of %d objects; %d WAL slots will be recovered by the node's first start",
+                report.streams().size(), report.objectsUsed(), report.objectsRead(), report.slotsRead());
+    }
+
+    private void printNextStep(Rebuild.Result result, Rebuild.Options options) {
+        Rebuild.Report report = result.report();
+        if (!report.written()) {
+            print.text(
+                    "Nothing was written: %d findings mean loss. Restore what is missing, or repeat with --accept-loss.",
+                    report.findingCount());
+            return;
+        }
+        print.text(
+                "Wrote the metadata of cluster %s, node %d, to %s. Start with: bin/freshet up --data %s --bucket '%s'%s",
+                report.clusterId(),
+                report.nodeId(),
+                options.data(),
+                options.data(),
+                options.bucket(),
+                result.hasMirror() ? " --override metadata.mirror=off" : "");
+        result.formerOwner()
+                .ifPresent(id -> print.text(
+                        "That start takes the store over from cluster %s, whose nodes are refused from then on: make sure that none of them runs.",
+                        id));
     }
 }

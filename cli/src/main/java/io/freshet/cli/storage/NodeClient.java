@@ -9,6 +9,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.recovery.NodeStorage;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -20,8 +21,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Asks a running node for its pages about storage. Blocks; used by one thread at a time. */
-final class NodeClient {
+/** A client of the {@code /api/storage} endpoints of a running node. Blocks; used by one thread at a time. */
+final class NodeClient implements NodeStorage {
     private static final int PAGE = 1000;
     private static final int IDS_PER_REQUEST = 100;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -46,8 +47,8 @@ final class NodeClient {
         return get("/topics/" + URLEncoder.encode(name, StandardCharsets.UTF_8), StoragePages.Topic.class);
     }
 
-    /** All rows of a manifest from {@code offset} on, page by page. */
-    void forEachSegment(long streamId, long offset, Consumer<StreamSegment> visitor) {
+    @Override
+    public void forEachSegment(long streamId, long offset, Consumer<StreamSegment> visitor) {
         long from = offset;
         while (true) {
             StoragePages.Segments page = get(
@@ -60,7 +61,8 @@ final class NodeClient {
         }
     }
 
-    void forEachStream(Consumer<StoragePages.Stream> visitor) {
+    @Override
+    public void forEachStream(Consumer<StoragePages.Stream> visitor) {
         long after = -1;
         while (true) {
             StoragePages.Streams page = get("/streams?after=" + after + "&limit=" + PAGE, StoragePages.Streams.class);
@@ -72,14 +74,15 @@ final class NodeClient {
         }
     }
 
-    /** The stream's present state; empty list if it is gone. */
-    List<StoragePages.Stream> stream(long streamId) {
+    @Override
+    public List<StoragePages.Stream> stream(long streamId) {
         return get("/streams?after=" + (streamId - 1) + "&limit=1", StoragePages.Streams.class).streams().stream()
                 .filter(stream -> stream.streamId() == streamId)
                 .toList();
     }
 
-    void forEachObjectPage(Consumer<List<LiveObject>> visitor) {
+    @Override
+    public void forEachObjectPage(Consumer<List<LiveObject>> visitor) {
         long after = -1;
         while (true) {
             StoragePages.Objects page = get("/objects?after=" + after + "&limit=" + PAGE, StoragePages.Objects.class);
@@ -93,8 +96,8 @@ final class NodeClient {
         }
     }
 
-    /** All S3 WALs that are not retired. */
-    List<StoragePages.Wal> wals() {
+    @Override
+    public List<StoragePages.Wal> wals() {
         List<StoragePages.Wal> all = new ArrayList<>();
         String after = "";
         while (true) {
@@ -108,8 +111,8 @@ final class NodeClient {
         }
     }
 
-    /** For each id: live, retired or unknown. */
-    List<String> known(List<Long> ids) {
+    @Override
+    public List<String> known(List<Long> ids) {
         List<String> states = new ArrayList<>(ids.size());
         for (int from = 0; from < ids.size(); from += IDS_PER_REQUEST) {
             String some = ids.subList(from, Math.min(ids.size(), from + IDS_PER_REQUEST)).stream()

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.cli.storage;
+package io.freshet.recovery;
 
 import io.freshet.broker.inspect.StoragePages;
 import io.freshet.common.stream.ObjectKeys;
@@ -20,8 +20,8 @@ import java.util.stream.LongStream;
 final class WalFsck {
     private static final long NO_END = -1;
 
-    private final Printing print;
-    private final NodeClient node;
+    private final RecoveryListener listener;
+    private final NodeStorage node;
     private final OpenStore store;
     private final ParallelReads reads;
     private final boolean deep;
@@ -29,8 +29,14 @@ final class WalFsck {
     private long wals;
     private long slots;
 
-    WalFsck(Printing print, NodeClient node, OpenStore store, ParallelReads reads, boolean deep, Findings findings) {
-        this.print = print;
+    WalFsck(
+            RecoveryListener listener,
+            NodeStorage node,
+            OpenStore store,
+            ParallelReads reads,
+            boolean deep,
+            Findings findings) {
+        this.listener = listener;
         this.node = node;
         this.store = store;
         this.reads = reads;
@@ -47,7 +53,7 @@ final class WalFsck {
         long end = endOf(wal);
         SortedSet<Long> listed = list(wal);
         if (end == NO_END) {
-            print.progress("fsck: broker " + wal.brokerId() + " epoch " + wal.brokerEpoch()
+            listener.progress("fsck: broker " + wal.brokerId() + " epoch " + wal.brokerEpoch()
                     + " writes a WAL whose end this node does not know: its " + listed.size()
                     + " slots are verified; run fsck at that broker to find missing ones");
             verify(wal, listed.stream().mapToLong(slot -> slot), NO_END);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.cli.storage;
+package io.freshet.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.cli.storage.FoundWal.Slot;
-import io.freshet.cli.storage.FoundWal.Usable;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.WalState;
+import io.freshet.recovery.FoundWal.Slot;
+import io.freshet.recovery.FoundWal.Usable;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.cli.storage;
+package io.freshet.recovery;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -14,6 +14,7 @@ import io.freshet.storage.inspect.ObjectBytes;
 import io.freshet.wal.s3.SlotFormat.EncodedSlot;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -21,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** An object store for a command, which waits for its answers. Writes nothing by itself but fences. Safe for use by many threads. */
-final class OpenStore implements AutoCloseable {
+/** A blocking client of an object store, for tools. The public methods only read. Thread-safe. */
+public final class OpenStore implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 120;
     static final int KEYS_PER_PAGE = 1000;
 
@@ -34,7 +35,8 @@ final class OpenStore implements AutoCloseable {
         this.store = store;
     }
 
-    static OpenStore open(String uri) {
+    /** Opens the store at {@code uri}, which has the syntax of {@code storage.uri}. */
+    public static OpenStore open(String uri) {
         Threads.SchedulerThread scheduler = Threads.scheduler("freshet-storage-tool");
         try {
             return new OpenStore(
@@ -46,26 +48,28 @@ final class OpenStore implements AutoCloseable {
         }
     }
 
-    String describe() {
+    /** The location of the store, for messages. */
+    public String describe() {
         return store.describe();
     }
 
-    /** The store itself, for the one command that changes something in it. */
+    /** The underlying store, for reading and writing its owner. */
     ObjectStore writable() {
         return store;
     }
 
     /** The first objects under {@code prefix}, {@link #KEYS_PER_PAGE} at most. */
-    java.util.List<ObjectStat> firstPage(String prefix) {
+    List<ObjectStat> firstPage(String prefix) {
         return await(store.list(prefix, "", KEYS_PER_PAGE)).objects();
     }
 
-    Optional<ObjectStat> stat(String key) {
+    /** The size and modification time of an object; empty if it does not exist. */
+    public Optional<ObjectStat> stat(String key) {
         return await(store.stat(key));
     }
 
     /** The bytes of an object whose size is known. */
-    ObjectBytes bytes(String key, long sizeBytes) {
+    public ObjectBytes bytes(String key, long sizeBytes) {
         return new ObjectBytes() {
             @Override
             public long sizeBytes() {
@@ -87,12 +91,12 @@ final class OpenStore implements AutoCloseable {
     }
 
     /** Hands every object under {@code prefix} to {@code visitor}, page by page. */
-    void forEachPage(String prefix, Consumer<java.util.List<ObjectStat>> visitor) {
+    void forEachPage(String prefix, Consumer<List<ObjectStat>> visitor) {
         forEachPage(prefix, "", visitor);
     }
 
     /** The same for keys behind {@code startAfter}. */
-    void forEachPage(String prefix, String startAfter, Consumer<java.util.List<ObjectStat>> visitor) {
+    void forEachPage(String prefix, String startAfter, Consumer<List<ObjectStat>> visitor) {
         String after = startAfter;
         while (true) {
             ObjectStore.ListPage page = await(store.list(prefix, after, KEYS_PER_PAGE));

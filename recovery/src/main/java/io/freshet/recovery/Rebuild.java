@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.cli.storage;
+package io.freshet.recovery;
 
 import io.freshet.broker.ownership.RememberedOwner;
 import io.freshet.broker.server.OwnerObject;
-import io.freshet.cli.storage.FoundTables.FoundTable;
-import io.freshet.cli.storage.TopicNames.Name;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -18,6 +16,7 @@ import io.freshet.metadata.mirror.MirrorReading;
 import io.freshet.metadata.mirror.MirroredTopics;
 import io.freshet.metadata.mirror.MirroredTopics.MirroredTopic;
 import io.freshet.objectstore.ObjectStores;
+import io.freshet.recovery.TopicNames.Name;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.Finding.Kind;
 import io.freshet.storage.rebuild.FoundSegment;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Builds the metadata of a lost quorum from a bucket: objects, WAL slots, and names from a map or from the mirror of the metadata. Memory grows with the number of
  * segments in the bucket, about 300 bytes each. Used by one thread, which has reads done by others.
  */
-final class Rebuild {
+public final class Rebuild {
     private static final String CONTROLLER_HOST = "localhost";
     private static final int CONTROLLER_PORT = 9093;
     /** Ids come in ranges, of which the bucket shows a part only: the new quorum begins this far above what was seen. */
@@ -48,7 +47,7 @@ final class Rebuild {
     /** Leader epoch of a stream without a single record: nothing that is left could contradict it. */
     private static final int MIRRORED_EPOCH = 1 << 16;
 
-    private final Printing print;
+    private final RecoveryListener listener;
     private final OpenStore store;
     private final ParallelReads reads;
     private final Options options;
@@ -58,19 +57,31 @@ final class Rebuild {
 
     private boolean hasMirror;
 
-    /** What the command line says. */
-    record Options(
+    /**
+     * The inputs of a rebuild.
+     *
+     * @param data a new or empty directory for the metadata
+     * @param clusterId null to generate one
+     * @param map a JSON file that maps stream IDs to topic partitions
+     * @param acceptsLoss whether to write the metadata despite findings
+     * @param deep whether to read every block of the data objects
+     * @param threads how many objects are read in parallel, 1 to 256
+     * @param bucket URI of the store
+     * @param warehouse URI of the store that holds the tables; often the same as {@code bucket}
+     */
+    public record Options(
             Path data,
             int nodeId,
             @Nullable String clusterId,
             @Nullable Path map,
             boolean acceptsLoss,
             boolean deep,
+            int threads,
             String bucket,
             String warehouse) {}
 
-    /** A stream as it was put together. */
-    record RebuiltStream(
+    /** A stream in the rebuilt metadata. */
+    public record RebuiltStream(
             long streamId,
             String topic,
             int partition,
@@ -79,8 +90,12 @@ final class Rebuild {
             int segments,
             int leaderEpoch) {}
 
-    /** The JSON document. */
-    record Report(
+    /**
+     * What was found. The component names are the fields of {@code freshet storage fsck --rebuild --output json}.
+     *
+     * @param findings the first 10,000 of {@code findingCount}; each one means data loss
+     */
+    public record Report(
             String clusterId,
             int nodeId,
             boolean written,
@@ -92,19 +107,33 @@ final class Rebuild {
             long findingCount,
             List<Finding> findings) {}
 
-    Rebuild(Printing print, OpenStore store, ParallelReads reads, Options options) {
-        this.print = print;
+    /**
+     * The report, and what the operator must know before the first start.
+     *
+     * @param hasMirror whether the store holds a metadata mirror, in which case the node must start with {@code metadata.mirror=off}
+     * @param formerOwner the other cluster from which the first start takes over the store
+     */
+    public record Result(Report report, boolean hasMirror, Optional<String> formerOwner) {}
+
+    private Rebuild(RecoveryListener listener, OpenStore store, ParallelReads reads, Options options) {
+        this.listener = listener;
         this.store = store;
         this.reads = reads;
         this.options = options;
-        this.findings = new Findings(print);
+        this.findings = new Findings(listener);
         this.owner = OwnerObject.read(store.writable()).clusterId();
     }
 
-    /** 0 if everything was there, 1 if something is lost; written only in the first case, or if loss is accepted. */
-    int run() {
+    /** Reads {@code store}, and writes the metadata if there are no findings or the loss is accepted. Never writes to the store. */
+    public static Result run(OpenStore store, Options options, RecoveryListener listener) {
+        try (ParallelReads reads = new ParallelReads(options.threads())) {
+            return new Rebuild(listener, store, reads, options).rebuild();
+        }
+    }
+
+    private Result rebuild() {
         MetadataRebuild.requireEmpty(options.data());
-        BucketContent bucket = new BucketContent(print, store, reads, options.deep(), findings);
+        BucketContent bucket = new BucketContent(listener, store, reads, options.deep(), findings);
         bucket.read();
         TopicNames names = TopicNames.of(options.map(), mirroredTopics());
         List<RebuiltLog> logs = new ArrayList<>();
@@ -139,8 +168,22 @@ final class Rebuild {
         if (isWritten) {
             write(clusterId, bucket, wals, names, streams, byObject, tables);
         }
-        report(clusterId, isWritten, bucket, wals, streams, byObject.size(), tables.all());
-        return isLossy ? 1 : 0;
+        Report report = new Report(
+                clusterId,
+                options.nodeId(),
+                isWritten,
+                bucket.objectCount(),
+                byObject.size(),
+                wals.slotCount(),
+                streams,
+                tables.all(),
+                findings.count(),
+                findings.kept());
+        return new Result(report, hasMirror, formerOwner(clusterId));
+    }
+
+    private Optional<String> formerOwner(String clusterId) {
+        return owner.filter(id -> !id.equals(clusterId));
     }
 
     /** A trim after the last upload and the loss of the oldest objects look the same: no finding, but it is said. */
@@ -151,7 +194,7 @@ final class Rebuild {
                 .max()
                 .orElse(0);
         if (log.gaps().isEmpty() && log.startOffset() > historyStart) {
-            print.progress("rebuild: stream " + log.streamId() + " begins at " + log.startOffset() + "; offsets "
+            listener.progress("rebuild: stream " + log.streamId() + " begins at " + log.startOffset() + "; offsets "
                     + historyStart + " to " + log.startOffset()
                     + " were trimmed after the last upload, or their objects are lost");
         }
@@ -175,7 +218,7 @@ final class Rebuild {
             return List.of();
         }
         hasMirror = true;
-        print.progress("rebuild: the bucket holds a mirror of the metadata of cluster " + cluster.get()
+        listener.progress("rebuild: the bucket holds a mirror of the metadata of cluster " + cluster.get()
                 + "; freshet up with metadata.mirror=sync on an empty directory restores all of it. What is rebuilt here"
                 + " takes topics from it, and cannot share the bucket with it: start with metadata.mirror=off");
         try {
@@ -184,7 +227,7 @@ final class Rebuild {
             if (e.kind() != ErrorKind.CORRUPT) {
                 throw e;
             }
-            print.progress("rebuild: the mirror cannot be read, so topics have no names from it: " + e.getMessage());
+            listener.progress("rebuild: the mirror cannot be read, so topics have no names from it: " + e.getMessage());
             return List.of();
         }
     }
@@ -257,7 +300,7 @@ final class Rebuild {
                         nextObjectId,
                         bucket.maxProducerId() + ID_MARGIN,
                         Math.max(wals.maxBrokerEpoch(), 0) + ID_MARGIN));
-        owner.filter(id -> !id.equals(clusterId)).ifPresent(id -> RememberedOwner.save(options.data(), id));
+        formerOwner(clusterId).ifPresent(id -> RememberedOwner.save(options.data(), id));
     }
 
     /** Partitions of one topic must be numbered from 0 without a hole; a map that leaves one is the caller's mistake. */
@@ -294,60 +337,5 @@ final class Rebuild {
                 return id;
             }
         }
-    }
-
-    private void report(
-            String clusterId,
-            boolean isWritten,
-            BucketContent bucket,
-            WalContent wals,
-            List<RebuiltStream> streams,
-            int objectsUsed,
-            List<FoundTable> tables) {
-        for (RebuiltStream stream : streams) {
-            print.text(
-                    "%s-%d: stream %d, offsets [%d, %d) in %d segments, leader epoch %d",
-                    stream.topic(),
-                    stream.partition(),
-                    stream.streamId(),
-                    stream.startOffset(),
-                    stream.endOffset(),
-                    stream.segments(),
-                    stream.leaderEpoch());
-        }
-        tables.forEach(table -> print.text("%s: table, %s", table.name(), table.metadata()));
-        print.text(
-                "%d streams from %d of %d objects; %d WAL slots will be recovered by the node's first start",
-                streams.size(), objectsUsed, bucket.objectCount(), wals.slotCount());
-        if (isWritten) {
-            print.text(
-                    "Wrote the metadata of cluster %s, node %d, to %s. Start with: bin/freshet up --data %s --bucket '%s'%s",
-                    clusterId,
-                    options.nodeId(),
-                    options.data(),
-                    options.data(),
-                    options.bucket(),
-                    hasMirror ? " --override metadata.mirror=off" : "");
-            owner.filter(id -> !id.equals(clusterId))
-                    .ifPresent(id -> print.text(
-                            "That start takes the store over from cluster %s, whose nodes are refused from then on: make sure"
-                                    + " that none of them runs.",
-                            id));
-        } else {
-            print.text(
-                    "Nothing was written: %d findings mean loss. Restore what is missing, or repeat with --accept-loss.",
-                    findings.count());
-        }
-        print.json(new Report(
-                clusterId,
-                options.nodeId(),
-                isWritten,
-                bucket.objectCount(),
-                objectsUsed,
-                wals.slotCount(),
-                streams,
-                tables,
-                findings.count(),
-                findings.kept()));
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.cli.storage;
+package io.freshet.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -32,18 +32,6 @@ final class FoundTables {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Map<String, FoundTable> tables = new TreeMap<>();
-
-    /**
-     * One table.
-     *
-     * @param metadata address of the newest
-     * @param topic that it holds, with the id that this had; both empty for a table of others
-     */
-    record FoundTable(List<String> parts, String metadata, long updatedAtMs, String topic, String topicId) {
-        String name() {
-            return String.join(".", parts);
-        }
-    }
 
     private record Newest(long version, ObjectStat file) {}
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.cli.storage;
+package io.freshet.recovery;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;

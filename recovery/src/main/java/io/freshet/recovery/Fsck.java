@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.cli.storage;
+package io.freshet.recovery;
 
 import io.freshet.broker.inspect.StoragePages;
 import io.freshet.common.stream.LiveObject;
@@ -22,12 +22,12 @@ import java.util.Optional;
  * of S3 WALs, and the bucket against the quorum. The node goes on meanwhile, so whatever looks wrong is asked about a second time before it counts.
  * Memory is bounded: pages, and digests of objects up to a budget. Used by one thread, which has reads done by others.
  */
-final class Fsck {
+public final class Fsck {
     private static final long DIGEST_BYTES = 64L << 20;
     private static final int OBJECTS_PER_PROGRESS = 1000;
 
-    private final Printing print;
-    private final NodeClient node;
+    private final RecoveryListener listener;
+    private final NodeStorage node;
     private final StoragePages.Overview overview;
     private final OpenStore store;
     private final ParallelReads reads;
@@ -43,25 +43,29 @@ final class Fsck {
     private long young;
     private long retired;
 
-    Fsck(
-            Printing print,
-            NodeClient node,
+    private Fsck(
+            RecoveryListener listener,
+            NodeStorage node,
             StoragePages.Overview overview,
             OpenStore store,
             ParallelReads reads,
             boolean deep) {
-        this.print = print;
+        this.listener = listener;
         this.node = node;
         this.overview = overview;
         this.store = store;
         this.reads = reads;
         this.deep = deep;
-        this.findings = new Findings(print);
-        this.wals = new WalFsck(print, node, store, reads, deep, findings);
+        this.findings = new Findings(listener);
+        this.wals = new WalFsck(listener, node, store, reads, deep, findings);
     }
 
-    /** The JSON document. */
-    record Report(
+    /**
+     * The result. The component names are the fields of {@code freshet storage fsck --output json}.
+     *
+     * @param findings the first 10,000 of {@code findingCount}
+     */
+    public record Report(
             String clusterId,
             String store,
             boolean deep,
@@ -76,31 +80,35 @@ final class Fsck {
             long findingCount,
             List<Finding> findings) {}
 
-    /** 0 if clean, 1 if not. */
-    int run() {
-        print.progress(
+    /**
+     * Verifies {@code store} against the metadata of {@code node}. Writes nothing.
+     *
+     * @param overview the node's state at the start
+     * @param threads how many objects are read in parallel, 1 to 256
+     * @param deep whether to read every block, not only the header and tail of each object
+     */
+    public static Report run(
+            NodeStorage node,
+            StoragePages.Overview overview,
+            OpenStore store,
+            int threads,
+            boolean deep,
+            RecoveryListener listener) {
+        try (ParallelReads reads = new ParallelReads(threads)) {
+            return new Fsck(listener, node, overview, store, reads, deep).verify();
+        }
+    }
+
+    private Report verify() {
+        listener.progress(
                 "fsck: cluster " + overview.clusterId() + ", " + store.describe() + (deep ? ", every byte" : ""));
         node.forEachObjectPage(this::checkObjects);
-        print.progress("fsck: " + objects + " objects verified; now the manifests");
+        listener.progress("fsck: " + objects + " objects verified; now the manifests");
         node.forEachStream(this::checkStream);
-        print.progress("fsck: " + streams + " manifests verified; now the S3 WALs and the bucket");
+        listener.progress("fsck: " + streams + " manifests verified; now the S3 WALs and the bucket");
         wals.run();
         store.forEachPage(ObjectKeys.DATA_PREFIX, this::checkListed);
-        print.text(
-                "%d objects (%d bytes), %d streams, %d segments, %d slots of %d S3 WALs verified%s; %d retired objects wait for deletion, %d unknown "
-                        + "ones are younger than the orphan grace of %d ms",
-                objects,
-                objectBytes,
-                streams,
-                segments,
-                wals.slotCount(),
-                wals.walCount(),
-                deep ? " to the last byte" : "",
-                retired,
-                young,
-                overview.orphanGraceMs());
-        print.text(findings.count() == 0 ? "Clean" : findings.count() + " findings");
-        print.json(new Report(
+        return new Report(
                 overview.clusterId(),
                 store.describe(),
                 deep,
@@ -113,8 +121,7 @@ final class Fsck {
                 retired,
                 young,
                 findings.count(),
-                findings.kept()));
-        return findings.count() == 0 ? 0 : 1;
+                findings.kept());
     }
 
     private void checkObjects(List<LiveObject> page) {
@@ -128,7 +135,7 @@ final class Fsck {
                         keep(layout);
                     }
                     if (++objects % OBJECTS_PER_PROGRESS == 0) {
-                        print.progress("fsck: " + objects + " objects, " + findings.count() + " findings");
+                        listener.progress("fsck: " + objects + " objects, " + findings.count() + " findings");
                     }
                     verdict.findings().forEach(this::addIfStillLive);
                 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.cli.storage;
+package io.freshet.recovery;
 
 import io.freshet.broker.partition.ProducerStateBytes;
 import io.freshet.common.FreshetException;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
 final class BucketContent {
     private static final int OBJECTS_PER_PROGRESS = 1000;
 
-    private final Printing print;
+    private final RecoveryListener listener;
     private final OpenStore store;
     private final ParallelReads reads;
     private final boolean deep;
@@ -35,8 +35,8 @@ final class BucketContent {
     private long maxObjectId;
     private long maxProducerId;
 
-    BucketContent(Printing print, OpenStore store, ParallelReads reads, boolean deep, Findings findings) {
-        this.print = print;
+    BucketContent(RecoveryListener listener, OpenStore store, ParallelReads reads, boolean deep, Findings findings) {
+        this.listener = listener;
         this.store = store;
         this.reads = reads;
         this.deep = deep;
@@ -54,13 +54,13 @@ final class BucketContent {
             reads.forEach(
                     ours, object -> ObjectVerdict.of(store, object.key(), ObjectVerdict.ANY_SIZE, deep), this::add);
         });
-        print.progress("rebuild: " + objects + " objects, " + segments.size() + " streams");
+        listener.progress("rebuild: " + objects + " objects, " + segments.size() + " streams");
     }
 
     /** A damaged object is left out as a whole: what covers its offsets, if anything does, is used instead. */
     private void add(ObjectVerdict verdict) {
         if (++objects % OBJECTS_PER_PROGRESS == 0) {
-            print.progress("rebuild: " + objects + " objects, " + segments.size() + " streams");
+            listener.progress("rebuild: " + objects + " objects, " + segments.size() + " streams");
         }
         ObjectLayout layout = verdict.layout();
         if (!verdict.findings().isEmpty() || layout == null) {
