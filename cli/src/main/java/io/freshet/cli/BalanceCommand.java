@@ -4,7 +4,7 @@ package io.freshet.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.freshet.broker.inspect.BalancePages;
 import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.storage.Printing;
+import io.freshet.cli.output.Printing;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.SavedText;

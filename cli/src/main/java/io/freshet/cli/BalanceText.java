@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli;
 
+import static io.freshet.cli.output.TextTable.left;
+
 import io.freshet.broker.inspect.BalancePages.Balance;
 import io.freshet.broker.inspect.BalancePages.Broker;
 import io.freshet.broker.inspect.BalancePages.Move;
+import io.freshet.cli.output.TextTable;
 import io.freshet.metadata.balance.Amounts;
 import io.freshet.metadata.balance.Resource;
 import java.util.ArrayList;
@@ -46,7 +49,14 @@ final class BalanceText {
     }
 
     private static void addLoads(List<String> lines, Balance balance) {
-        lines.add(row("broker", "rack", "bytes in", "bytes out", "requests", "partitions"));
+        TextTable table = new TextTable(
+                left("broker"),
+                left("rack"),
+                left("bytes in"),
+                left("bytes out"),
+                left("requests"),
+                left("partitions"),
+                left(""));
         for (Broker broker : balance.brokers()) {
             List<String> cells = new ArrayList<>();
             cells.add(Integer.toString(broker.id()));
@@ -57,28 +67,16 @@ final class BalanceText {
                         broker.load().of(resource), balance.mean().of(resource));
                 cells.add(broker.whyNot().isEmpty() ? amount + " (" + deviation + ")" : amount);
             }
-            lines.add(row(cells.toArray(String[]::new))
-                    + (broker.whyNot().isEmpty() ? "" : "  takes no part: " + broker.whyNot()));
+            cells.add(broker.whyNot().isEmpty() ? "" : "takes no part: " + broker.whyNot());
+            table.row(cells.toArray());
         }
         List<String> mean = new ArrayList<>(List.of("mean", ""));
         for (Resource resource : Resource.values()) {
             mean.add(balance.mean().text(resource));
         }
-        lines.add(row(mean.toArray(String[]::new)));
+        table.row(mean.toArray());
+        lines.addAll(table.takeLines());
         lines.add("");
-    }
-
-    private static String row(String... cells) {
-        return String.format(
-                        Locale.ROOT,
-                        "%-7s %-8s %-22s %-22s %-18s %-14s",
-                        cells[0],
-                        cells[1],
-                        cells[2],
-                        cells[3],
-                        cells[4],
-                        cells[5])
-                .stripTrailing();
     }
 
     private static void addLimits(List<String> lines, Balance balance) {

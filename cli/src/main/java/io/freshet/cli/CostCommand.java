@@ -4,7 +4,7 @@ package io.freshet.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.freshet.broker.cost.CostReport;
 import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.storage.Printing;
+import io.freshet.cli.output.Printing;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli;
 
+import static io.freshet.cli.output.TextTable.left;
+import static io.freshet.cli.output.TextTable.right;
+
 import io.freshet.broker.cost.CostReport;
 import io.freshet.broker.cost.CostReport.Saving;
 import io.freshet.broker.cost.CostReport.TopicCost;
+import io.freshet.cli.output.TextTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,15 +45,7 @@ final class CostText {
             lines.add("That is a short time: look again after an hour of usual traffic");
         }
         lines.add("");
-        lines.add(row("topic", "a month", "storage", "requests", "old reads", "zones"));
-        report.topics().stream().limit(top).forEach(topic -> lines.add(row(topic)));
-        List<TopicCost> rest = report.topics().stream().skip(top).toList();
-        if (!rest.isEmpty()) {
-            double sum = rest.stream().mapToDouble(TopicCost::total).sum();
-            lines.add(row(rest.size() + " more", money(sum), "", "", "", ""));
-        }
-        lines.add(row("(WAL floor)", money(report.floor()), "", "", "", ""));
-        lines.add(row("(upkeep)", money(report.upkeep()), "", "", "", ""));
+        lines.addAll(topics(report, top).takeLines());
         addNotes(lines, report);
         return lines;
     }
@@ -58,8 +54,8 @@ final class CostText {
         List<Found> savings = Stream.concat(
                         report.savings().stream().map(saving -> new Found("the cluster", saving)),
                         report.topics().stream()
-                                .flatMap(topic -> topic.savings().stream()
-                                        .map(saving -> new Found(shown(topic.topic()), saving))))
+                                .flatMap(topic ->
+                                        topic.savings().stream().map(saving -> new Found(topic.topic(), saving))))
                 .sorted(Comparator.comparingDouble((Found found) -> found.saving.perMonth())
                         .reversed())
                 .limit(MOST_SAVINGS)
@@ -67,13 +63,11 @@ final class CostText {
         if (!savings.isEmpty()) {
             lines.add("");
             lines.add("What would save most a month:");
-            savings.forEach(found -> lines.add(String.format(
-                    Locale.ROOT,
-                    "%10s  %s: %s (%s)",
+            TextTable table = new TextTable(right(""), left(""));
+            savings.forEach(found -> table.row(
                     money(found.saving.perMonth()),
-                    found.where,
-                    found.saving.change(),
-                    found.saving.effect())));
+                    found.where + ": " + found.saving.change() + " (" + found.saving.effect() + ")"));
+            table.takeLines().forEach(line -> lines.add("  " + line));
         }
         double unknown =
                 report.topics().stream().mapToDouble(TopicCost::unknownZones).sum();
@@ -88,27 +82,32 @@ final class CostText {
         }
     }
 
-    private static String row(TopicCost topic) {
-        return row(
-                shown(topic.topic()),
-                money(topic.total()),
-                money(topic.storage()),
-                money(topic.requests()),
-                money(topic.oldReads()),
-                money(topic.betweenZones()));
-    }
-
-    private static String row(String name, String... amounts) {
-        StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%-40s", name));
-        for (String amount : amounts) {
-            line.append(String.format(Locale.ROOT, " %11s", amount));
+    private static TextTable topics(CostReport report, int top) {
+        TextTable table = new TextTable(
+                left("topic"),
+                right("a month"),
+                right("storage"),
+                right("requests"),
+                right("old reads"),
+                right("zones"));
+        report.topics().stream()
+                .limit(top)
+                .forEach(topic -> table.row(
+                        topic.topic(),
+                        money(topic.total()),
+                        money(topic.storage()),
+                        money(topic.requests()),
+                        money(topic.oldReads()),
+                        money(topic.betweenZones())));
+        List<TopicCost> rest = report.topics().stream().skip(top).toList();
+        if (!rest.isEmpty()) {
+            table.row(
+                    rest.size() + " more",
+                    money(rest.stream().mapToDouble(TopicCost::total).sum()));
         }
-        return line.toString().stripTrailing();
-    }
-
-    /** Names come from a server: nothing in them may steer the terminal. */
-    private static String shown(String name) {
-        return name.replaceAll("\\p{Cntrl}", "?");
+        table.row("(WAL floor)", money(report.floor()));
+        table.row("(upkeep)", money(report.upkeep()));
+        return table;
     }
 
     private static String money(double amount) {

@@ -39,7 +39,7 @@ class BalanceTextTest {
     void explainsLoadsMovesAndWhatHoldsThemBack() {
         String text = String.join("\n", BalanceText.lines(SKEWED, true, false));
         assertThat(text)
-                .contains("1       a        3.0 MiB/s (+50 %)")
+                .contains("1       a     3.0 MiB/s (+50 %)")
                 .contains("10.0/s (-33 %)")
                 .contains("takes no part: it is drained")
                 .contains("mean")

@@ -38,15 +38,15 @@ class CostTextTest {
                         "245.50 USD a month, by 2 h of use and the prices of the list of a test",
                         "Requests to the store in that time: 12,345 that write, 678 that read, 90 that are free",
                         "",
-                        "topic                                        a month     storage    requests   old reads       zones",
-                        "orders                                        186.50      130.00       56.50        0.00        0.00",
-                        "1 more                                          5.00",
-                        "(WAL floor)                                    54.00",
-                        "(upkeep)                                       <0.01",
+                        "topic        a month  storage  requests  old reads  zones",
+                        "orders        186.50   130.00     56.50       0.00   0.00",
+                        "1 more          5.00",
+                        "(WAL floor)    54.00",
+                        "(upkeep)       <0.01",
                         "",
                         "What would save most a month:",
-                        "     65.00  orders: retention.ms=302400000 (records are kept half as long)",
-                        "     18.00  the cluster: wal.s3.batch.age.max.ms=375 (answers come later)",
+                        "  65.00  orders: retention.ms=302400000 (records are kept half as long)",
+                        "  18.00  the cluster: wal.s3.batch.age.max.ms=375 (answers come later)",
                         "",
                         "Clients that do not say where they are (client.rack) may add up to 12.00 for traffic between zones");
     }
@@ -57,7 +57,7 @@ class CostTextTest {
                 .contains(
                         "That is a short time: look again after an hour of usual traffic",
                         "Missing, since they did not answer: brokers [2, 3]")
-                .anyMatch(line -> line.startsWith("a?[2Jb "))
+                .anyMatch(line -> line.startsWith("a\u241b[2Jb "))
                 .noneMatch(line -> line.contains("\u001b"));
     }
 }

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.fleet;
 
+import static io.freshet.cli.output.TextTable.left;
+import static io.freshet.cli.output.TextTable.right;
+
 import io.freshet.cli.cluster.ClusterBrokers;
+import io.freshet.cli.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.SavedText;
@@ -9,6 +13,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +75,7 @@ public final class BrokerCommand {
     int start(@Parameters(paramLabel = "N") int id, @Mixin Folder folder) {
         NodeProcess process = FleetRun.process(folder.fleet().node(id));
         process.start();
-        return say(FleetRun.describe(process));
+        return say(FleetRun.describe(List.of(process)).get(0));
     }
 
     /** Which cluster. */
@@ -110,26 +115,32 @@ public final class BrokerCommand {
             mixinStandardHelpOptions = true)
     int list(@Mixin Cluster cluster) {
         if (cluster.bootstrap == null) {
-            for (FleetNode node : cluster.folder.fleet().nodes()) {
-                say(FleetRun.describe(FleetRun.process(node)));
-            }
+            FleetRun.describe(cluster.folder.fleet().nodes().stream()
+                            .map(FleetRun::process)
+                            .toList())
+                    .forEach(this::say);
             return 0;
         }
         try (ClusterBrokers brokers = cluster.brokers()) {
-            say(String.format(
-                    "%-6s %-28s %-12s %-9s %8s %8s %8s",
-                    "BROKER", "ENDPOINT", "RACK", "STATE", "LEADERS", "TO COME", "TO LEAVE"));
+            TextTable table = new TextTable(
+                    left("BROKER"),
+                    left("ENDPOINT"),
+                    left("RACK"),
+                    left("STATE"),
+                    right("LEADERS"),
+                    right("TO COME"),
+                    right("TO LEAVE"));
             for (ClusterBrokers.Broker broker : brokers.list()) {
-                say(String.format(
-                        "%-6d %-28s %-12s %-9s %8d %8d %8d",
+                table.row(
                         broker.id(),
                         broker.endpoint(),
                         broker.rack().orElse("-"),
                         broker.state(),
                         broker.leaders(),
                         broker.toCome(),
-                        broker.toLeave()));
+                        broker.toLeave());
             }
+            table.takeLines().forEach(this::say);
         }
         return 0;
     }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.fleet;
 
+import static io.freshet.cli.output.TextTable.left;
+
+import io.freshet.cli.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
@@ -85,9 +88,7 @@ public final class FleetRun {
     private void printWelcome() {
         out.println("Freshet is up with " + processes.size() + " brokers. Press Ctrl-C to stop all of them.");
         out.println("  Kafka clients   " + fleet.bootstrap());
-        for (NodeProcess process : processes) {
-            out.println("  " + describe(process));
-        }
+        describe(processes).forEach(line -> out.println("  " + line));
         out.println();
         out.println("Try, in another terminal:");
         String data = " --data " + fleet.folder();
@@ -96,13 +97,22 @@ public final class FleetRun {
         out.flush();
     }
 
-    /** A line for people. */
-    static String describe(NodeProcess process) {
-        FleetNode node = process.node();
-        String state = process.find().map(handle -> "process " + handle.pid()).orElse("does not run");
-        return String.format(
-                "node %-2d %-17s %s  %s  http://localhost:%d/readyz  %s",
-                node.id(), node.roles(), state, node.bootstrap(), node.httpPort(), node.logFile());
+    /** One line for each node. Scripts split these lines at whitespace, so the order of the fields is fixed. */
+    static List<String> describe(List<NodeProcess> processes) {
+        TextTable table = new TextTable(left(""), left(""), left(""), left(""), left(""), left(""));
+        for (NodeProcess process : processes) {
+            FleetNode node = process.node();
+            String state =
+                    process.find().map(handle -> "process " + handle.pid()).orElse("does not run");
+            table.row(
+                    "node " + node.id(),
+                    node.roles(),
+                    state,
+                    node.bootstrap(),
+                    "http://localhost:" + node.httpPort() + "/readyz",
+                    node.logFile());
+        }
+        return table.takeLines();
     }
 
     private void watch() throws InterruptedException {

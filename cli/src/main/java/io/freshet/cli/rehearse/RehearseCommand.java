@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.rehearse;
 
+import static io.freshet.cli.output.TextTable.left;
+import static io.freshet.cli.output.TextTable.right;
+
 import io.freshet.broker.config.TableKeys;
 import io.freshet.cli.http.Catalogs;
 import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.storage.Printing;
+import io.freshet.cli.output.Printing;
+import io.freshet.cli.output.TextTable;
 import io.freshet.cli.table.ClientConfig;
 import io.freshet.cli.table.StopSignal;
 import io.freshet.common.ErrorKind;
@@ -41,7 +45,6 @@ public final class RehearseCommand implements Callable<Integer> {
     private static final int QUIET_SECONDS = 20;
     private static final int LOOKS = 4;
     private static final long LOOK_MS = 700;
-    private static final String ROW = "%-28s %-9s %7s  %s";
 
     @Mixin
     Printing print;
@@ -73,6 +76,13 @@ public final class RehearseCommand implements Callable<Integer> {
 
     @Mixin
     ClientConfig client;
+
+    /** Each row is printed when its step ends, so the columns reserve room for the longest values. */
+    private final TextTable scorecard = new TextTable(
+            left("STEP").withMinWidth(24),
+            left("RESULT").withMinWidth(Score.LEFT_OUT.length()),
+            right("TOOK").withMinWidth(7),
+            left("EVIDENCE"));
 
     @SuppressWarnings("NullAway.Init")
     public RehearseCommand() {}
@@ -108,7 +118,7 @@ public final class RehearseCommand implements Callable<Integer> {
         Map<String, String> original = admin.settings(topic);
         Copy copy = Copy.of(topic, partitions, original, id);
         print.text("Rehearsing with the topic %s and the table %s", copy.topic(), copy.table());
-        print.text(ROW, "STEP", "RESULT", "TOOK", "EVIDENCE");
+        print.table(scorecard);
         HttpLogin login = HttpLogin.of(client.file().orElse(null));
         CatalogAddress catalog = Catalogs.at(http, login);
         try (OtherEngine engine = new OtherEngine(catalog, copy.table())) {
@@ -153,7 +163,8 @@ public final class RehearseCommand implements Callable<Integer> {
         }
         Score score = new Score(step, result, Patience.since(beganNs), evidence);
         scores.add(score);
-        print.text(ROW, step, result, Patience.seconds(score.seconds()), evidence);
+        scorecard.row(step, result, Patience.seconds(score.seconds()), evidence);
+        print.table(scorecard);
     }
 
     private List<String> options(Copy copy) {

@@ -3,6 +3,7 @@ package io.freshet.cli.storage;
 
 import io.freshet.broker.inspect.StoragePages;
 import io.freshet.cli.http.HttpLogin;
+import io.freshet.cli.output.Printing;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.freshet.cli.storage;
 
 import io.freshet.broker.inspect.StoragePages;
 import io.freshet.cli.http.HttpLogin;
+import io.freshet.cli.output.Printing;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.recovery.Fsck;

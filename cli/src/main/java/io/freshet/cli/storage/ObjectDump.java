@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
+import io.freshet.cli.output.Printing;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.format.BlockEntry;
 import io.freshet.storage.format.ObjectFooter;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.table;
 
-import io.freshet.cli.storage.Printing;
+import io.freshet.cli.output.Printing;
 import io.freshet.table.repair.Backfill;
 import io.freshet.table.repair.LogPoint;
 import java.util.Map;

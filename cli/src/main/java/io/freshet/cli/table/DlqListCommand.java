@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.table;
 
-import io.freshet.cli.storage.Printing;
+import static io.freshet.cli.output.TextTable.left;
+import static io.freshet.cli.output.TextTable.right;
+
+import io.freshet.cli.output.Printing;
+import io.freshet.cli.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.table.letters.Letter;
@@ -30,7 +34,6 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class DlqListCommand implements Callable<Integer> {
     private static final int SHORT = 40;
-    private static final String ROW = "%-9s %12s %-24s %-40s %s";
 
     @Mixin
     Printing print;
@@ -94,20 +97,26 @@ final class DlqListCommand implements Callable<Integer> {
             }
             List<Shown> shown = first.stream().map(DlqListCommand::show).toList();
             if (!shown.isEmpty()) {
-                print.text(ROW, "PARTITION", "OFFSET", "TIME", "VALUE", "REASON");
+                print.table(rows(shown));
             }
-            shown.forEach(one -> print.text(
-                    ROW,
-                    one.partition(),
-                    one.offset(),
-                    one.time() == null ? "-" : one.time(),
-                    shorten(one.value()),
-                    oneLine(one.reason())));
             print.text(
                     "%d dead letters of %s%s", count[0], table.name(), count[0] > limit ? ", " + limit + " shown" : "");
             print.json(new All(table.name(), count[0], shown));
         }
         return 0;
+    }
+
+    private static TextTable rows(List<Shown> letters) {
+        TextTable rows = new TextTable(left("PARTITION"), right("OFFSET"), left("TIME"), left("VALUE"), left("REASON"));
+        for (Shown one : letters) {
+            rows.row(
+                    one.partition(),
+                    one.offset(),
+                    one.time() == null ? "-" : one.time(),
+                    shorten(one.value()),
+                    one.reason());
+        }
+        return rows;
     }
 
     private static Shown show(Letter letter) {
@@ -150,12 +159,7 @@ final class DlqListCommand implements Callable<Integer> {
     }
 
     private static String shorten(@Nullable String text) {
-        String line = text == null ? "null" : oneLine(text);
+        String line = text == null ? "null" : text;
         return line.length() <= SHORT ? line : line.substring(0, SHORT - 1) + "…";
-    }
-
-    /** What a record holds must not move a terminal's cursor. */
-    static String oneLine(String text) {
-        return text.replaceAll("\\p{Cntrl}", " ");
     }
 }

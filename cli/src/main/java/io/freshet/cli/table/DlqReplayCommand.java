@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.table;
 
-import io.freshet.cli.storage.Printing;
+import static io.freshet.cli.output.TextTable.left;
+import static io.freshet.cli.output.TextTable.right;
+
+import io.freshet.cli.output.Printing;
+import io.freshet.cli.output.TextTable;
 import io.freshet.table.repair.Replay;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -35,7 +39,9 @@ final class DlqReplayCommand implements Callable<Integer> {
             Replay.Done done = table.replay(letters.filter());
             long stay = done.stay().values().stream().mapToLong(Long::longValue).sum();
             print.text("Dead letters of %2$s: %1$d became rows, %3$d do not fit", done.rows(), table.name(), stay);
-            done.stay().forEach((reason, count) -> print.text("%8d  %s", count, DlqListCommand.oneLine(reason)));
+            TextTable reasons = new TextTable(right(""), left(""));
+            done.stay().forEach((reason, count) -> reasons.row(count, reason));
+            reasons.takeLines().forEach(line -> print.text("  %s", line));
             print.json(done);
         }
         return 0;

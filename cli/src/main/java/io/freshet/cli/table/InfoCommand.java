@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.table;
 
+import static io.freshet.cli.output.TextTable.left;
+import static io.freshet.cli.output.TextTable.right;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.storage.Printing;
+import io.freshet.cli.output.Printing;
+import io.freshet.cli.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.table.TableState;
@@ -32,7 +36,6 @@ final class InfoCommand implements Callable<Integer> {
     static final String LOCAL = "localhost:8080";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final String ROW = "%-24s %-28s %-10s %14s  %s";
 
     @Mixin
     Printing print;
@@ -65,22 +68,27 @@ final class InfoCommand implements Callable<Integer> {
                             + " table.enable=true",
                     topic == null ? "No topic is a table" : "The topic " + topic + " is no table");
         } else {
-            print.text(ROW, "TOPIC", "TABLE", "STATUS", "ROWS", "LAST COMMIT");
+            print.table(rows(states));
         }
+        print.json(states);
+        return 0;
+    }
+
+    private static TextTable rows(List<TableState> states) {
+        TextTable rows =
+                new TextTable(left("TOPIC"), left("TABLE"), left("STATUS"), right("ROWS"), left("LAST COMMIT"));
         for (TableState state : states) {
-            print.text(
-                    ROW,
+            rows.row(
                     state.topic(),
                     state.table(),
                     state.status(),
                     state.rows(),
                     state.committedAtMs() == 0 ? "-" : Instant.ofEpochMilli(state.committedAtMs()));
             if (!state.reason().isEmpty()) {
-                print.text("  %s", state.reason());
+                rows.note(state.reason());
             }
         }
-        print.json(states);
-        return 0;
+        return rows;
     }
 
     private List<TableState> states() {

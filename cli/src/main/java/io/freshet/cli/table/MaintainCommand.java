@@ -2,7 +2,7 @@
 package io.freshet.cli.table;
 
 import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.storage.Printing;
+import io.freshet.cli.output.Printing;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.table.Tables;

@@ -2,7 +2,7 @@
 package io.freshet.cli.table;
 
 import io.freshet.broker.config.TableKeys;
-import io.freshet.cli.storage.Printing;
+import io.freshet.cli.output.Printing;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.table;
 
+import static io.freshet.cli.output.TextTable.left;
+import static io.freshet.cli.output.TextTable.right;
+
 import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.storage.Printing;
+import io.freshet.cli.output.Printing;
+import io.freshet.cli.output.TextTable;
 import io.freshet.table.TableSnapshot;
 import io.freshet.table.Tables;
 import io.freshet.table.catalog.Warehouse;
@@ -25,7 +29,6 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class RollbackCommand implements Callable<Integer> {
-    private static final String ROW = "%-20s %-25s %12s  %s";
 
     @Mixin
     Printing print;
@@ -52,8 +55,9 @@ final class RollbackCommand implements Callable<Integer> {
         try (Warehouse warehouse = Where.open(where, login)) {
             if (snapshot == null) {
                 List<TableSnapshot> all = Tables.snapshots(warehouse, which.name());
-                print.text(ROW, "SNAPSHOT", "TIME", "IN FILES", "NEXT OFFSETS");
-                all.forEach(one -> print.text(ROW, one.id(), one.time(), one.rowsInFiles(), one.nextOffsets()));
+                TextTable rows = new TextTable(left("SNAPSHOT"), left("TIME"), right("IN FILES"), left("NEXT OFFSETS"));
+                all.forEach(one -> rows.row(one.id(), one.time(), one.rowsInFiles(), one.nextOffsets()));
+                print.table(rows);
                 print.json(all);
                 return 0;
             }

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.table;
 
+import static io.freshet.cli.output.TextTable.left;
+import static io.freshet.cli.output.TextTable.right;
+
 import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.storage.Printing;
+import io.freshet.cli.output.Printing;
+import io.freshet.cli.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.table.TableRange;
@@ -33,7 +37,6 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class VerifyCommand implements Callable<Integer> {
     private static final int COULD_NOT_RUN = 2;
-    private static final String ROW = "%-10s %12s %12s %12s %10s %10s %10s %10s %10s %10s";
 
     @Mixin
     Printing print;
@@ -100,7 +103,17 @@ final class VerifyCommand implements Callable<Integer> {
 
     private void print(TableReport report) {
         print.text("Table %s, topic %s, snapshot %d", report.table(), report.topic(), report.snapshotId());
-        print.text(ROW, "PARTITION", "FROM", "TO", "ROWS", "REPLACED", "DEAD", "SKIPPED", "GAPS", "LOST", "COMPARED");
+        TextTable partitions = new TextTable(
+                left("PARTITION"),
+                right("FROM"),
+                right("TO"),
+                right("ROWS"),
+                right("REPLACED"),
+                right("DEAD"),
+                right("SKIPPED"),
+                right("GAPS"),
+                right("LOST"),
+                right("COMPARED"));
         long rows = 0;
         long replaced = 0;
         long dead = 0;
@@ -114,8 +127,7 @@ final class VerifyCommand implements Callable<Integer> {
             skipped += one.skipped();
             gaps += one.gaps();
             lost += one.lost();
-            print.text(
-                    ROW,
+            partitions.row(
                     one.partition(),
                     one.startOffset(),
                     one.endOffset(),
@@ -127,6 +139,7 @@ final class VerifyCommand implements Callable<Integer> {
                     one.lost(),
                     bootstrap == null ? "-" : one.compared());
         }
+        print.table(partitions);
         report.findings().forEach(finding -> print.text("%s", finding));
         if (report.findings().isEmpty()) {
             print.text(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.cli.storage;
+package io.freshet.cli.output;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -43,6 +43,11 @@ public final class Printing {
         if (!isJson()) {
             out().println(values.length == 0 ? format : String.format(format, values));
         }
+    }
+
+    /** The lines of {@code table} that are not printed yet; nothing when the output is JSON. */
+    public void table(TextTable table) {
+        table.takeLines().forEach(this::text);
     }
 
     /** A line of text in either form. */
