@@ -10,20 +10,20 @@ const [, , console_, pictures] = process.argv;
 
 /** What each screen must say. The group "billing" reads orders; prices has values of Avro; notes is a table, and pictures one that is paused; audit-log holds texts that look like markup and formulas. */
 const SCREENS = [
-  ["overview", /Brokers that serve/, /Traffic/, /was created with/],
-  ["topics", /orders/, /Latest group behind by/],
+  ["overview", /Active brokers/, /Traffic/, /was created with/],
+  ["topics", /orders/, /Max time lag/],
   ["topics/orders", /In the WAL only/, /billing/],
-  ["topics/empty", /It is empty/],
+  ["topics/empty", /This topic is empty/],
   ["messages", /orders/],
   ["messages/audit-log", /<img src=x onerror=alert\(1\)>/, /=HYPERLINK/],
-  ["groups", /billing/, /Behind by/],
-  ["groups/billing", /Committed/, /--dry-run/],
+  ["groups", /billing/, /Time lag/],
+  ["groups/billing", /Committed offset/, /--dry-run/],
   ["messages/prices", /"item":"tea"/],
   ["tables", /topics\.notes/, /pictures is paused/, /table\.errors=table/],
-  ["tables/notes", /append/, /every record has fitted/],
-  ["storage", /Mean time/, /Uploaded/],
-  ["cost", /Floor of the WAL/],
-  ["failover", /Their next leaders|would wait/],
+  ["tables/notes", /append/, /no records rejected/],
+  ["storage", /Mean latency/, /Uploaded/],
+  ["cost", /Minimum WAL cost/],
+  ["failover", /New leaders|would wait/],
   ["clients", /apache-kafka-java|librdkafka/],
   ["access", /no authorizer is configured/],
 ];
@@ -44,7 +44,7 @@ try {
         await page
           .locator("main", { hasText: text })
           .waitFor({ timeout: 15_000 })
-          .catch(async () => problems.push(`${route}, ${colorScheme}: does not say ${text} but ${(await page.locator("main").innerText()).slice(0, 600)}`));
+          .catch(async () => problems.push(`${route}, ${colorScheme}: expected ${text} but found ${(await page.locator("main").innerText()).slice(0, 600)}`));
       }
       if (pictures) await page.screenshot({ path: `${pictures}/${route.replace("/", "-")}-${colorScheme}.png`, fullPage: true });
       await inspect(page, `${route}, ${colorScheme}`, problems);
@@ -66,7 +66,7 @@ console.log(`console passed: ${seen} screens`);
 async function search() {
   const page = await browser.newPage();
   await page.goto(`${home}#/messages/audit-log`);
-  await page.getByLabel("Text anywhere").fill("hyperlink(");
+  await page.getByLabel("Any field contains").fill("hyperlink(");
   await page.getByRole("button", { name: "Search" }).click();
   await page.locator("main", { hasText: "1 record of" }).waitFor();
   await page.locator("table.records td button").click();

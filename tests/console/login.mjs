@@ -21,7 +21,7 @@ async function sendAgain(page, colorScheme) {
   const written = `${colorScheme} <b>${Date.now()}`;
   await page.evaluate((to) => (location.hash = `#/messages/${to}`), topic);
   await page.locator("table.records td button").first().click();
-  await page.getByRole("button", { name: "Send it again, edited" }).click();
+  await page.getByRole("button", { name: "Edit and resend" }).click();
   await page.getByLabel("Value", { exact: true }).fill(written);
   await look(page, `send-${colorScheme}`);
   await page.getByRole("button", { name: `Send to ${topic}` }).click();
@@ -42,7 +42,7 @@ try {
     await page.getByLabel("Password").fill(`${password}x`);
     await button.click();
     await page.getByRole("alert").filter({ hasText: "Wrong user or password" }).waitFor();
-    assert.match(problems.pop(), /401/, "browsers tell of each answer with an error");
+    assert.match(problems.pop(), /401/, "the browser logs every error response");
     await look(page, `login-refused-${colorScheme}`);
     await page.getByLabel("Password").fill(password);
     await page.keyboard.press("Enter");

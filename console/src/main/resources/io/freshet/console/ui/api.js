@@ -24,7 +24,7 @@ export async function ask(path, signal, method = "GET", body = undefined) {
     });
   } catch (error) {
     if (error.name === "AbortError") throw error;
-    throw new Error("This node does not answer. Is it running?");
+    throw new Error("This node is not responding. Check that it is running.");
   }
   if (response.status === 401 && path !== "login") dispatchEvent(new Event(VISITOR_CHANGED));
   const text = await response.text();
@@ -33,9 +33,9 @@ export async function ask(path, signal, method = "GET", body = undefined) {
   try {
     answer = JSON.parse(text);
   } catch {
-    throw new Error(response.status === 404 ? "This node has no console. Open that of a broker." : text.trim() || `The server answered ${response.status}`);
+    throw new Error(response.status === 404 ? "This node does not serve the console. Open the console on a broker." : text.trim() || `The server returned HTTP ${response.status}`);
   }
-  if (!response.ok) throw new Error(answer.error || `The server answered ${response.status}`);
+  if (!response.ok) throw new Error(answer.error || `The server returned HTTP ${response.status}`);
   return answer;
 }
 

@@ -64,7 +64,7 @@ function Theme() {
     }
   }, [theme]);
   return html`<label class="theme">Theme <select value=${theme} onChange=${(event) => setTheme(event.currentTarget.value)}>
-    <option value="">as the system</option><option value="light">light</option><option value="dark">dark</option>
+    <option value="">System</option><option value="light">Light</option><option value="dark">Dark</option>
   </select></label>`;
 }
 
@@ -108,7 +108,7 @@ function App() {
     <a class="skip" href="#main" onClick=${(event) => {
       event.preventDefault();
       document.getElementById("main").focus();
-    }}>To the content</a>
+    }}>Skip to content</a>
     <header>
       <a class="brand" href=${to("overview")}><img src="ui/icon.svg" alt="" width="24" height="24" /> Freshet</a>
       <nav aria-label="Screens">${screens.map(([id, text]) => html`<a href=${to(id)} aria-current=${id === name ? "page" : undefined}>${text}</a>`)}</nav>

@@ -16,7 +16,7 @@ function line(steps, first, count, top) {
 }
 
 /** @param none what to say while there are no values */
-export function Traffic({ traffic, title, none = "the first values come half a minute after the start" }) {
+export function Traffic({ traffic, title, none = "the first data points appear 30 seconds after startup" }) {
   const { in: written, out: read } = traffic;
   const all = [...written.values, ...read.values];
   if (all.length < 4) {
@@ -30,8 +30,8 @@ export function Traffic({ traffic, title, none = "the first values come half a m
   return html`<figure class="chart">
     <figcaption>
       <strong>${title}</strong>
-      <span><i class="written"></i> written: now ${now(written)}, at most ${peak(written)}</span>
-      <span><i class="read"></i> read: now ${now(read)}, at most ${peak(read)}</span>
+      <span><i class="written"></i> Bytes in: current ${now(written)}, peak ${peak(written)}</span>
+      <span><i class="read"></i> Bytes out: current ${now(read)}, peak ${peak(read)}</span>
     </figcaption>
     <svg viewBox="0 0 ${WIDTH} ${HEIGHT}" preserveAspectRatio="none" aria-hidden="true">
       <line x1="0" x2=${WIDTH} y1=${HEIGHT - 0.5} y2=${HEIGHT - 0.5} />

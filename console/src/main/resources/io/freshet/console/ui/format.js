@@ -24,7 +24,7 @@ export const percent = (share) => `${tenths.format(share * 100)} %`;
 
 /** Such as "3 min", for something that lasted. */
 export function duration(ms) {
-  if (ms < 0) return "not known";
+  if (ms < 0) return "unknown";
   const steps = [[1000, "ms", 1], [60_000, "s", 1000], [3_600_000, "min", 60_000], [172_800_000, "h", 3_600_000]];
   for (const [below, unit, size] of steps) {
     if (ms < below) return `${ms / size < 10 ? short.format(Math.floor((ms / size) * 10) / 10) : whole.format(Math.floor(ms / size))} ${unit}`;

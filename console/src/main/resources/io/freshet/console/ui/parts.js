@@ -17,7 +17,7 @@ export function Page({ title, lead, children }) {
 export function Loaded({ from, children }) {
   return html`
     ${from.error && html`<p class="notice bad" role="alert">${from.error}</p>`}
-    ${from.data ? children(from.data) : !from.error && html`<p class="quiet" role="status">Loading …</p>`}
+    ${from.data ? children(from.data) : !from.error && html`<p class="quiet" role="status">Loading…</p>`}
   `;
 }
 
@@ -65,4 +65,4 @@ export function Strip({ parts, label }) {
 }
 
 export const Silent = ({ silent }) =>
-  Object.entries(silent ?? {}).map(([id, why]) => html`<p class="notice note">Without broker ${id}: ${why}</p>`);
+  Object.entries(silent ?? {}).map(([id, why]) => html`<p class="notice note">No data from broker ${id}: ${why}</p>`);

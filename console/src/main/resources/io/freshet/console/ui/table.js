@@ -51,7 +51,7 @@ export function List({ path, columns, label, sort: usual, parameters = {}, empty
         setPage(1);
       }} />
       ${list.pages > 1 && html`<nav class="pages" aria-label="Pages">
-        <button type="button" disabled=${list.page <= 1} onClick=${() => setPage(list.page - 1)}>Back</button>
+        <button type="button" disabled=${list.page <= 1} onClick=${() => setPage(list.page - 1)}>Previous</button>
         <span>Page ${list.page} of ${list.pages}</span>
         <button type="button" disabled=${list.page >= list.pages} onClick=${() => setPage(list.page + 1)}>Next</button>
       </nav>`}

@@ -22,43 +22,43 @@ function Savings({ report, amount }) {
   ]
     .sort((one, other) => other.perMonth - one.perMonth)
     .slice(0, SAVINGS);
-  if (savings.length === 0) return html`<p class="quiet">Nothing that was measured would save anything worth a change.</p>`;
+  if (savings.length === 0) return html`<p class="quiet">No significant savings were found for the measured workload.</p>`;
   return html`<${Rows} label="Savings" rows=${savings} columns=${[
-    { name: "Saves a month", isNumber: true, cell: (row) => amount(row.perMonth) },
-    { name: "Where", cell: (row) => (row.topic === null ? "the cluster" : html`<a href=${to("topics", row.topic)}>${row.topic}</a>`) },
+    { name: "Monthly savings", isNumber: true, cell: (row) => amount(row.perMonth) },
+    { name: "Scope", cell: (row) => (row.topic === null ? "Cluster" : html`<a href=${to("topics", row.topic)}>${row.topic}</a>`) },
     { name: "Change", cell: (row) => row.change },
-    { name: "What else it does", cell: (row) => row.effect },
+    { name: "Side effects", cell: (row) => row.effect },
   ]} />`;
 }
 
 export function Cost() {
   const from = useData("cost", 30);
-  return html`<${Page} title="Cost" lead="A month like the time that was measured: store and traffic between zones, without machines and disks."><${Loaded} from=${from}>${(report) => {
+  return html`<${Page} title="Cost" lead="Monthly cost of object storage and cross-zone traffic, projected from the measured period. Machines and disks are not included."><${Loaded} from=${from}>${(report) => {
     const amount = money(report.currency);
     return html`
-      ${report.measuredSeconds < HOUR_SECONDS && html`<p class="notice note">Measured for ${duration(report.measuredSeconds * 1000)} only: wait for an hour of usual traffic before you judge by this.</p>`}
-      ${report.silentBrokers.length > 0 && html`<p class="notice note">Without ${plural(report.silentBrokers.length, "broker")} that did not answer: ${report.silentBrokers.join(", ")}.</p>`}
+      ${report.measuredSeconds < HOUR_SECONDS && html`<p class="notice note">This estimate is based on only ${duration(report.measuredSeconds * 1000)} of measurements. Wait for an hour of typical traffic before you rely on it.</p>`}
+      ${report.silentBrokers.length > 0 && html`<p class="notice note">The estimate excludes ${plural(report.silentBrokers.length, "broker")} that did not respond: ${report.silentBrokers.join(", ")}.</p>`}
       <${Facts} facts=${[
-        ["Together", amount(report.total), "a month"],
-        ["Floor of the WAL", amount(report.floor), "however little is written"],
-        ["Upkeep", amount(report.upkeep), "of brokers without traffic"],
-        ["Requests to the store", count(report.writes + report.reads + report.free), `in ${duration(report.measuredSeconds * 1000)}: ${count(report.writes)} write, ${count(report.reads)} read, ${count(report.free)} are free`],
+        ["Total", amount(report.total), "per month"],
+        ["Minimum WAL cost", amount(report.floor), "even at low throughput"],
+        ["Idle cost", amount(report.upkeep), "of brokers without traffic"],
+        ["Object store requests", count(report.writes + report.reads + report.free), `in ${duration(report.measuredSeconds * 1000)}: ${count(report.writes)} write, ${count(report.reads)} read, ${count(report.free)} free`],
       ]} />
-      <h2>What would save</h2>
+      <h2>Potential savings</h2>
       <${Savings} report=${report} amount=${amount} />
       <h2>Topics</h2>
       ${report.topics.length === 0
-        ? html`<${Empty} title="No topic has cost anything yet">Write to one, and come back in an hour.<//>`
-        : html`<${Rows} label="Cost of topics" rows=${report.topics.slice(0, SHOWN)} columns=${[
+        ? html`<${Empty} title="No topic costs yet">Produce to a topic and check again in an hour.<//>`
+        : html`<${Rows} label="Cost by topic" rows=${report.topics.slice(0, SHOWN)} columns=${[
             { name: "Topic", cell: (row) => html`<a href=${to("topics", row.topic)}>${row.topic}</a>` },
-            ...[["A month", "total"], ["Storage", "storage"], ["Requests", "requests"], ["Old reads", "oldReads"], ["Between zones", "betweenZones"]].map(([name, field]) => ({ name, isNumber: true, cell: (row) => amount(row[field]) })),
+            ...[["Monthly total", "total"], ["Storage", "storage"], ["Requests", "requests"], ["Historical reads", "oldReads"], ["Cross-zone traffic", "betweenZones"]].map(([name, field]) => ({ name, isNumber: true, cell: (row) => amount(row[field]) })),
           ]} />
-          ${report.topics.length > SHOWN && html`<p class="quiet">The dearest ${SHOWN} are shown; the download has all.</p>`}
+          ${report.topics.length > SHOWN && html`<p class="quiet">Showing the ${SHOWN} most expensive topics. The CSV file includes all topics.</p>`}
           <p><button type="button" onClick=${() =>
             download("cost.csv", csv(["topic", "total", "storage", "requests", "old reads", "between zones"], report.topics.map((row) => [row.topic, row.total, row.storage, row.requests, row.oldReads, row.betweenZones])))
           }>Download as CSV</button></p>`}
-      <p class="quiet">Prices: ${report.pricesAsOf}. Your own: <code>cost.price.*</code>, see docs/guides/cost.md.</p>
-      <details><summary>The same on the command line</summary><${Command} text=${`bin/freshet cost --http ${location.pathname === "/" ? location.host : "HOST:PORT"}`} /></details>
+      <p class="quiet">Prices: ${report.pricesAsOf}. To use your own prices, set <code>cost.price.*</code>. See docs/guides/cost.md.</p>
+      <details><summary>Command-line equivalent</summary><${Command} text=${`bin/freshet cost --http ${location.pathname === "/" ? location.host : "HOST:PORT"}`} /></details>
     `;
   }}<//><//>`;
 }

@@ -9,25 +9,25 @@ import { Rows } from "../table.js";
 const MOVES = [
   { name: "Topic", cell: (row) => row.topic },
   { name: "Partition", isNumber: true, cell: (row) => row.partition },
-  { name: "From", isNumber: true, cell: (row) => row.fromBrokerId },
-  { name: "To", isNumber: true, cell: (row) => row.toBrokerId },
+  { name: "Current leader", isNumber: true, cell: (row) => row.fromBrokerId },
+  { name: "New leader", isNumber: true, cell: (row) => row.toBrokerId },
 ];
 
 function Forecast({ forecast }) {
   const lost = forecast.lost.length === 1 ? `broker ${forecast.lost[0]}` : `brokers ${forecast.lost.join(", ")}`;
   const taken = Object.entries(forecast.taken);
   return html`
-    ${forecast.voters > 0 && !forecast.keepsQuorum && html`<p class="notice bad"><strong>The metadata quorum would be lost:</strong> ${forecast.votersLeft} of ${forecast.voters} votes would be left, and nothing moves until more than half are back. Give more nodes a vote: see docs/operations/cluster.md.</p>`}
-    ${forecast.waiting > 0 && html`<p class="notice bad"><strong>${plural(forecast.waiting, "partition")} would wait for ${lost}</strong>, since only its block WAL has their newest records. Nothing is lost while its volume is there. With the s3 lane others can take over at once: see docs/operations/failures.md. Topics: ${forecast.waitingTopics.slice(0, 12).join(", ")}${forecast.waitingTopics.length > 12 ? " …" : ""}</p>`}
-    ${forecast.waiting === 0 && forecast.keepsQuorum && html`<p class="notice good">Every partition goes on elsewhere.</p>`}
+    ${forecast.voters > 0 && !forecast.keepsQuorum && html`<p class="notice bad"><strong>The metadata quorum would be lost:</strong> ${forecast.votersLeft} of ${forecast.voters} voters would remain, and no partition can fail over until a majority is available again. To add voters, see docs/operations/cluster.md.</p>`}
+    ${forecast.waiting > 0 && html`<p class="notice bad"><strong>${plural(forecast.waiting, "partition")} would wait for ${lost}</strong> because the most recent records are stored only in the block WAL. No data is lost as long as the WAL volume is intact. With the S3 WAL, other brokers can take over immediately. See docs/operations/failures.md. Affected topics: ${forecast.waitingTopics.slice(0, 12).join(", ")}${forecast.waitingTopics.length > 12 ? " …" : ""}</p>`}
+    ${forecast.waiting === 0 && forecast.keepsQuorum && html`<p class="notice good">All partitions would fail over to other brokers.</p>`}
     <${Facts} facts=${[
-      ["Partitions that it leads", count(forecast.partitions)],
-      ["Would go on elsewhere", count(forecast.partitions - forecast.waiting), taken.map(([id, number]) => `${count(number)} on ${id}`).join(", ")],
-      ["Without a leader for at least", duration(forecast.sessionMs), "until it counts as dead"],
-      ["Votes left", `${forecast.votersLeft} of ${forecast.voters}`],
+      ["Partitions led", count(forecast.partitions)],
+      ["Would fail over", count(forecast.partitions - forecast.waiting), taken.map(([id, number]) => `${count(number)} to broker ${id}`).join(", ")],
+      ["Minimum time without a leader", duration(forecast.sessionMs), "until the broker session times out"],
+      ["Remaining voters", `${forecast.votersLeft} of ${forecast.voters}`],
     ]} />
-    ${forecast.moves.length > 0 && html`<h2>Their next leaders</h2><${Rows} columns=${MOVES} rows=${forecast.moves} label="Next leaders" />
-      ${forecast.partitions - forecast.waiting > forecast.moves.length && html`<p class="quiet">The first ${forecast.moves.length} are shown.</p>`}`}
+    ${forecast.moves.length > 0 && html`<h2>New leaders</h2><${Rows} columns=${MOVES} rows=${forecast.moves} label="New leaders" />
+      ${forecast.partitions - forecast.waiting > forecast.moves.length && html`<p class="quiet">Showing the first ${forecast.moves.length} partitions.</p>`}`}
   `;
 }
 
@@ -40,12 +40,12 @@ function Choice({ cluster, first }) {
     <p class="line"><label>What if <select value=${choice} onChange=${(event) => setChoice(event.currentTarget.value)}>
       ${cluster.brokers.map((broker) => html`<option value=${`lost=${broker.id}`}>broker ${broker.id}</option>`)}
       ${racks.map((rack) => html`<option value=${`rack=${rack}`}>zone ${rack}</option>`)}
-    </select> dies now?</label></p>
+    </select> fails now?</label></p>
     <${Loaded} from=${from}>${(forecast) => html`<${Forecast} forecast=${forecast} />`}<//>
   `;
 }
 
 export function Failover({ name }) {
   const from = useData("cluster?soon=true", 0);
-  return html`<${Page} title="Failover" lead="Worked out by the rules that the controller follows. Nothing is changed."><${Loaded} from=${from}>${(cluster) => html`<${Choice} cluster=${cluster} first=${name} />`}<//><//>`;
+  return html`<${Page} title="Failover" lead="Simulates a failure with the controller's failover rules. The cluster is not changed."><${Loaded} from=${from}>${(cluster) => html`<${Choice} cluster=${cluster} first=${name} />`}<//><//>`;
 }

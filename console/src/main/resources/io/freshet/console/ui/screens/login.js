@@ -19,7 +19,7 @@ export function Login() {
       setBusy(false);
     }
   }
-  return html`<${Page} title="Log in" lead="As a Kafka user: with the name and the password that your Kafka client has. You see what that user may.">
+  return html`<${Page} title="Log in" lead="Use the same user name and password as your Kafka client. The console shows only what that user is authorized to see.">
     <form class="login" onSubmit=${logIn}>
       <label>User <input name="user" autocomplete="username" autocapitalize="none" spellcheck="false" required autofocus /></label>
       <label>Password <input name="password" type="password" autocomplete="current-password" required /></label>

@@ -74,8 +74,8 @@ function Payload({ name, part }) {
     }
   }
   return html`<dt>${name}</dt><dd>
-    <small>${bytes(part.size)}${!part.isText && ", not UTF-8, hence in Base64"}${part.schemaId >= 0 && `, ${part.format ? `${FORMATS[part.format] ?? part.format} by ` : ""}schema ${part.schemaId} of a registry`}${part.isCut && ", the beginning"}</small>
-    ${part.problem && html`<p class="notice note">It cannot be read by its schema: ${part.problem}</p>`}
+    <small>${bytes(part.size)}${!part.isText && ", not valid UTF-8, shown as Base64"}${part.schemaId >= 0 && `, ${part.format ? `${FORMATS[part.format] ?? part.format}, ` : ""}registry schema ID ${part.schemaId}`}${part.isCut && ", truncated"}</small>
+    ${part.problem && html`<p class="notice note">The data cannot be decoded with its schema: ${part.problem}</p>`}
     <pre tabindex="0">${visible(shown)}</pre>
   </dd>`;
 }
@@ -84,7 +84,7 @@ function One({ topic, row }) {
   const [isSending, setSending] = useState(false);
   const whole = useData(url(`topics/${encodeURIComponent(topic)}/records`, { start: "offset", offset: row.offset, partitions: row.partition, limit: 1, bytes: 1_000_000 }), 0);
   const shown = whole.data?.records[0]?.offset === row.offset ? whole.data.records[0] : row;
-  return html`${visitor.user && !isSending && html`<p><button type="button" onClick=${() => setSending(true)}>Send it again, edited</button></p>`}
+  return html`${visitor.user && !isSending && html`<p><button type="button" onClick=${() => setSending(true)}>Edit and resend</button></p>`}
   ${isSending && html`<${Send} topic=${topic} row=${shown} onClose=${() => setSending(false)} />`}
   <dl class="record">
     <${Payload} name="Key" part=${shown.key} />
@@ -130,13 +130,13 @@ function Search({ topic }) {
       event.preventDefault();
       search.run(wanted, "", false);
     }}>
-      <label>Begin with <select value=${wanted.start} onChange=${(event) => setWanted({ ...wanted, start: event.currentTarget.value })}>
-        <option value="newest">the newest</option><option value="oldest">the oldest</option><option value="offset">an offset</option>
+      <label>Start from <select value=${wanted.start} onChange=${(event) => setWanted({ ...wanted, start: event.currentTarget.value })}>
+        <option value="newest">Latest</option><option value="oldest">Earliest</option><option value="offset">Specific offset</option>
       </select></label>
       ${wanted.start === "offset" && field("offset", "Offset", "number", { min: 0, required: true })}
-      ${field("text", "Text anywhere", "search")}
-      ${field("key", "Key has", "search")}
-      ${field("header", "Header has", "search", { placeholder: "name=value" })}
+      ${field("text", "Any field contains", "search")}
+      ${field("key", "Key contains", "search")}
+      ${field("header", "Header contains", "search", { placeholder: "name=value" })}
       ${field("partitions", "Partitions", "text", { placeholder: "all", pattern: "[0-9]+(,[0-9]+)*", size: 8 })}
       ${field("from", "From", "datetime-local", { step: 1 })}
       ${field("until", "Until", "datetime-local", { step: 1 })}
@@ -144,15 +144,15 @@ function Search({ topic }) {
       <button type="button" onClick=${() => search.run(wanted, "", true)} disabled=${search.isLive}>Live</button>
       ${search.isBusy && html`<button type="button" onClick=${search.stop}>Stop</button>`}
       <button type="button" disabled=${search.rows.length === 0} onClick=${() => save(topic, search.rows)}>Download as CSV</button>
-      ${visitor.user && html`<button type="button" aria-expanded=${isSending} onClick=${() => setSending(!isSending)}>Write a message</button>`}
+      ${visitor.user && html`<button type="button" aria-expanded=${isSending} onClick=${() => setSending(!isSending)}>Produce a message</button>`}
     </form>
     ${isSending && html`<${Send} topic=${topic} onClose=${() => setSending(false)} />`}
     ${search.error && html`<p class="notice bad" role="alert">${search.error}</p>`}
-    <p class="quiet" role="status">${search.isLive ? "Live: new records appear on top. " : search.isBusy ? "Searching … " : ""}${plural(search.rows.length, "record")} of ${count(search.lookedAt)} looked at${!search.isLive && search.left > 0 ? `, ${count(search.left)} left` : ""}.${search.dropped > 0 ? ` ${count(search.dropped)} came too fast and were left out.` : ""}</p>
+    <p class="quiet" role="status">${search.isLive ? "Live: new records appear at the top. " : search.isBusy ? "Searching… " : ""}${plural(search.rows.length, "record")} of ${count(search.lookedAt)} scanned${!search.isLive && search.left > 0 ? `, ${count(search.left)} remaining` : ""}.${search.dropped > 0 ? ` Skipped ${plural(search.dropped, "record")} to keep up with the topic.` : ""}</p>
     ${search.rows.length > 0 && html`<${Records} topic=${topic} rows=${search.rows} />`}
-    ${search.rows.length === 0 && !search.isBusy && !search.error && html`<${Empty} title=${isFiltered ? "Nothing like that was found" : "No messages here"} command=${!isFiltered && `bin/kafka-console-producer.sh --bootstrap-server ${server()} --topic ${shell(topic)}`}>${isFiltered ? "Filters take parts of texts, in capital or small letters. Try fewer of them, or another time." : "Write one:"}<//>`}
-    ${!search.isBusy && !search.isDone && html`<p><button type="button" onClick=${() => search.run(wanted, search.next, false)}>Go on</button></p>`}
-    <details><summary>The same on the command line</summary><${Command} text=${`bin/kafka-console-consumer.sh --bootstrap-server ${server()} --topic ${shell(topic)} --from-beginning --property print.key=true --property print.timestamp=true`} /></details>
+    ${search.rows.length === 0 && !search.isBusy && !search.error && html`<${Empty} title=${isFiltered ? "No matching messages" : "No messages"} command=${!isFiltered && `bin/kafka-console-producer.sh --bootstrap-server ${server()} --topic ${shell(topic)}`}>${isFiltered ? "Filters match substrings and ignore case. Try fewer filters or a different time range." : "To produce a message:"}<//>`}
+    ${!search.isBusy && !search.isDone && html`<p><button type="button" onClick=${() => search.run(wanted, search.next, false)}>Load more</button></p>`}
+    <details><summary>Command-line equivalent</summary><${Command} text=${`bin/kafka-console-consumer.sh --bootstrap-server ${server()} --topic ${shell(topic)} --from-beginning --property print.key=true --property print.timestamp=true`} /></details>
   `;
 }
 
@@ -163,14 +163,14 @@ export function Messages({ name }) {
     event.preventDefault();
     if (typed) location.hash = to("messages", typed);
   };
-  return html`<${Page} title=${name ? `Messages of ${name}` : "Messages"} lead=${!name && "Choose a topic. Those that are written to most come first."}>
+  return html`<${Page} title=${name ? `Messages in ${name}` : "Messages"} lead=${!name && "Choose a topic. Topics with the highest write throughput are listed first."}>
     <form class="tools" onSubmit=${go}>
       <label>Topic <input list="topics" required value=${typed} onInput=${(event) => setTyped(event.currentTarget.value)} /></label>
       <datalist id="topics">${topics.data?.rows.slice(0, 30).map((row) => html`<option value=${row.name} />`)}</datalist>
       <button type="submit">Open</button>
     </form>
     ${name && html`<${Search} topic=${name} />`}
-    ${!name && topics.data?.total === 0 && html`<${Empty} title="No such topic">See what there is under <a href=${to("topics")}>Topics</a>.<//>`}
+    ${!name && topics.data?.total === 0 && html`<${Empty} title="No such topic">For a list of all topics, see <a href=${to("topics")}>Topics</a>.<//>`}
     ${!name && topics.data?.total > 0 && html`<ul class="links">${topics.data.rows.slice(0, 30).map((row) => html`<li><a href=${to("messages", row.name)}>${row.name}</a></li>`)}</ul>`}
   <//>`;
 }

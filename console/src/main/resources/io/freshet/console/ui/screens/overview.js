@@ -10,26 +10,26 @@ import { Rows } from "../table.js";
 const KINDS = { serving: "good", stopping: "note", silent: "note", down: "bad" };
 
 const BROKERS = [
-  { name: "Broker", cell: (row) => html`${row.id}${row.isAsked && html` <span class="quiet">(this one)</span>`}` },
+  { name: "Broker", cell: (row) => html`${row.id}${row.isAsked && html` <span class="quiet">(this node)</span>`}` },
   { name: "State", cell: (row) => html`<${State} kind=${KINDS[row.state]}>${row.state}<//>` },
   { name: "Address", cell: (row) => row.address },
   { name: "Zone", cell: (row) => row.rack ?? "–" },
-  { name: "Leads", isNumber: true, cell: (row) => count(row.led) },
-  { name: "Up for", isNumber: true, cell: (row) => (row.upMs < 0 ? "–" : duration(row.upMs)) },
-  { name: "Failover", cell: (row) => html`<a href=${to("failover", row.id)}>what if ${row.id} dies?</a>` },
+  { name: "Partitions led", isNumber: true, cell: (row) => count(row.led) },
+  { name: "Uptime", isNumber: true, cell: (row) => (row.upMs < 0 ? "–" : duration(row.upMs)) },
+  { name: "Failover", cell: (row) => html`<a href=${to("failover", row.id)}>Simulate failure of ${row.id}</a>` },
 ];
 
 function Problems({ problems, isPartial }) {
-  if (problems.length === 0 && isPartial) return html`<p class="notice quiet" role="status">Asking the brokers …</p>`;
-  if (problems.length === 0) return html`<p class="notice good">All is well.</p>`;
+  if (problems.length === 0 && isPartial) return html`<p class="notice quiet" role="status">Checking brokers…</p>`;
+  if (problems.length === 0) return html`<p class="notice good">The cluster is healthy.</p>`;
   return html`<ul class="problems">${problems.map((problem) => html`<li class="notice ${problem.level}"><strong>${problem.what}.</strong> ${problem.advice}.</li>`)}</ul>`;
 }
 
 function Lately() {
   const from = useData("events", 5);
-  return html`<h2>Lately</h2><${Loaded} from=${from}>${({ events }) =>
+  return html`<h2>Recent events</h2><${Loaded} from=${from}>${({ events }) =>
     events.length === 0
-      ? html`<p class="quiet">Nothing has happened since this node started.</p>`
+      ? html`<p class="quiet">No events have occurred since this node started.</p>`
       : html`<ol class="events">${events.slice(0, 15).map((event) => html`<li class=${event.level}><time>${time(event.atMs).slice(0, 19)}</time> ${event.text}</li>`)}</ol>`}<//>`;
 }
 
@@ -38,21 +38,21 @@ export function Overview() {
   const [isDay, setDay] = useState(false);
   return html`<${Page} title="Overview"><${Loaded} from=${from}>${(cluster) => html`
     <${Problems} problems=${cluster.problems} isPartial=${cluster.isPartial} />
-    ${!visitor.isAsked && html`<p class="quiet">There is no login: this console shows everything to whoever reaches its address, and changes nothing.</p>`}
+    ${!visitor.isAsked && html`<p class="quiet">Authentication is disabled. The console is read-only, and anyone who can reach its address can see all data.</p>`}
     <${Facts} facts=${[
-      ["Brokers that serve", `${cluster.brokers.filter((broker) => broker.state === "serving").length} of ${cluster.brokers.length}`],
-      ["Topics", count(cluster.topics), `${plural(cluster.partitions, "partition")} with Kafka's own`],
-      ["Stored", bytes(cluster.bytes)],
-      ["Written", rate(cluster.bytesInPerSecond)],
-      ["Read", rate(cluster.bytesOutPerSecond)],
-      ["Metadata quorum", cluster.quorum.leaderId < 0 ? (cluster.isPartial ? "…" : "no leader") : `led by ${cluster.quorum.leaderId}`, plural(cluster.quorum.voters.length, "vote")],
+      ["Active brokers", `${cluster.brokers.filter((broker) => broker.state === "serving").length} of ${cluster.brokers.length}`],
+      ["Topics", count(cluster.topics), `${plural(cluster.partitions, "partition")}, including internal topics`],
+      ["Data size", bytes(cluster.bytes)],
+      ["Bytes in", rate(cluster.bytesInPerSecond)],
+      ["Bytes out", rate(cluster.bytesOutPerSecond)],
+      ["Metadata quorum", cluster.quorum.leaderId < 0 ? (cluster.isPartial ? "…" : "no leader") : `leader ${cluster.quorum.leaderId}`, plural(cluster.quorum.voters.length, "voter")],
     ]} />
-    ${cluster.topics === 0 && html`<${Empty} title="There are no topics yet" command=${`bin/kafka-topics.sh --bootstrap-server ${server()} --create --topic hello --partitions 3`}>Make one, and write to it with any Kafka client at ${cluster.about.bootstrap}.<//>`}
+    ${cluster.topics === 0 && html`<${Empty} title="There are no topics yet" command=${`bin/kafka-topics.sh --bootstrap-server ${server()} --create --topic hello --partitions 3`}>Create a topic and produce to it with any Kafka client at ${cluster.about.bootstrap}.<//>`}
     <div class="choice"><button type="button" aria-pressed=${!isDay} onClick=${() => setDay(false)}>Last hour</button><button type="button" aria-pressed=${isDay} onClick=${() => setDay(true)}>Last day</button></div>
     <${Traffic} traffic=${isDay ? cluster.day : cluster.hour} title="Traffic" />
     <h2>Brokers</h2>
     <${Rows} columns=${BROKERS} rows=${cluster.brokers} label="Brokers" />
     <${Lately} />
-    <details><summary>The same on the command line</summary><${Command} text=${`bin/freshet broker list --bootstrap-server ${server()}`} /></details>
+    <details><summary>Command-line equivalent</summary><${Command} text=${`bin/freshet broker list --bootstrap-server ${server()}`} /></details>
   `}<//><//>`;
 }

@@ -20,8 +20,8 @@ const sent = ({ kind, content, schemaId }) => (kind === "null" ? null : kind ===
 async function whole(topic, row) {
   const path = (raw) => url(`topics/${encodeURIComponent(topic)}/records`, { start: "offset", offset: row.offset, partitions: row.partition, limit: 1, bytes: MOST_BYTES, raw });
   const [raw, decoded] = (await Promise.all([ask(path(true)), ask(path(false))])).map((page) => page.records[0]);
-  if (raw?.offset !== row.offset) throw new Error("The record is not there any more.");
-  if (raw.key.isCut || raw.value.isCut) throw new Error("The record is too long to be edited here.");
+  if (raw?.offset !== row.offset) throw new Error("The record no longer exists.");
+  if (raw.key.isCut || raw.value.isCut) throw new Error("The record is too large to edit in the console.");
   return {
     key: editable(raw.key, decoded.key),
     value: editable(raw.value, decoded.value),
@@ -32,9 +32,9 @@ async function whole(topic, row) {
 
 function Part({ name, part, onChange, rows }) {
   return html`<fieldset>
-    <legend>${name}${part.schemaId !== undefined && html` <small>after the id of schema ${part.schemaId}</small>`}</legend>
-    <label>As <select value=${part.kind} onChange=${(event) => onChange({ ...part, kind: event.currentTarget.value })}>
-      <option value="text">text</option><option value="base64">Base64</option><option value="null">null</option>
+    <legend>${name}${part.schemaId !== undefined && html` <small>prefixed with schema ID ${part.schemaId}</small>`}</legend>
+    <label>Format <select value=${part.kind} onChange=${(event) => onChange({ ...part, kind: event.currentTarget.value })}>
+      <option value="text">Text</option><option value="base64">Base64</option><option value="null">null</option>
     </select></label>
     <textarea aria-label=${name} rows=${rows} disabled=${part.kind === "null"} value=${part.content} onInput=${(event) => onChange({ ...part, content: event.currentTarget.value })}></textarea>
   </fieldset>`;
@@ -63,13 +63,13 @@ export function Send({ topic, row, onClose }) {
       setState({ error: error.message });
     }
   }
-  return html`<form class="send" aria-label="Write a message" onSubmit=${send}><${Loaded} from=${{ data: record, error: state.error }}>${() => html`
+  return html`<form class="send" aria-label="Produce a message" onSubmit=${send}><${Loaded} from=${{ data: record, error: state.error }}>${() => html`
     <${Part} name="Key" rows="1" part=${record.key} onChange=${(key) => change({ key })} />
     <${Part} name="Value" rows="6" part=${record.value} onChange=${(value) => change({ value })} />
     ${record.headers.map((header, index) => html`<div class="header">
       <label>Header <input required value=${header.name} onInput=${(event) => changeHeader(index, { ...header, name: event.currentTarget.value })} /></label>
       <${Part} name=${`Value of header ${index + 1}`} rows="1" part=${header.value} onChange=${(value) => changeHeader(index, { ...header, value })} />
-      <button type="button" onClick=${() => change({ headers: record.headers.filter((_, at) => at !== index) })}>Leave it out</button>
+      <button type="button" onClick=${() => change({ headers: record.headers.filter((_, at) => at !== index) })}>Remove header</button>
     </div>`)}
     <div class="tools">
       <button type="button" onClick=${() => change({ headers: [...record.headers, { name: "", value: NOTHING }] })}>Add a header</button>

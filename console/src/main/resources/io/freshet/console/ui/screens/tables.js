@@ -7,7 +7,7 @@ import { Rows } from "../table.js";
 
 const KINDS = { published: "good", new: "note", paused: "bad" };
 
-const late = (row) => (row.behindMs < 0 ? "not known" : row.waiting === 0 ? "up to date" : duration(row.behindMs));
+const late = (row) => (row.behindMs < 0 ? "unknown" : row.waiting === 0 ? "up to date" : duration(row.behindMs));
 const commit = (row) => (row.committedAtMs === 0 ? "none yet" : time(row.committedAtMs).slice(0, 19));
 
 const TABLES = [
@@ -16,14 +16,14 @@ const TABLES = [
   { name: "State", cell: (row) => html`<${State} kind=${KINDS[row.status]}>${row.status}<//>` },
   { name: "Rows", isNumber: true, cell: (row) => count(row.rows) },
   { name: "Last commit", cell: commit },
-  { name: "Records that wait", isNumber: true, cell: (row) => (row.waiting < 0 ? "–" : count(row.waiting)) },
-  { name: "The oldest for", isNumber: true, cell: late },
+  { name: "Pending records", isNumber: true, cell: (row) => (row.waiting < 0 ? "–" : count(row.waiting)) },
+  { name: "Time lag", isNumber: true, cell: late },
 ];
 
 const SNAPSHOTS = [
   { name: "Snapshot", cell: (row) => row.id },
   { name: "Time", cell: (row) => time(row.atMs).slice(0, 19) },
-  { name: "Did", cell: (row) => row.operation },
+  { name: "Operation", cell: (row) => row.operation },
   { name: "Rows added", isNumber: true, cell: (row) => count(row.addedRows) },
   { name: "Rows in files", isNumber: true, cell: (row) => (row.rows < 0 ? "–" : count(row.rows)) },
 ];
@@ -34,31 +34,31 @@ const Why = ({ row }) => row.reason && html`<p class="notice bad"><strong>${row.
 
 export function Tables() {
   const from = useData("tables?with=lag", 5);
-  return html`<${Page} title="Tables" lead="Topics that are Apache Iceberg tables, too."><${Loaded} from=${from}>${(tables) =>
+  return html`<${Page} title="Tables" lead="Topics that are also published as Apache Iceberg tables."><${Loaded} from=${from}>${(tables) =>
     tables.length === 0
-      ? html`<${Empty} title="No topic is a table yet" command=${enable("hello")}>Each record becomes a row that Spark, Trino and others read. Make a table of a topic:<//>`
+      ? html`<${Empty} title="There are no tables yet" command=${enable("hello")}>Each record becomes a row that Spark, Trino and other engines can query. To enable the table for a topic:<//>`
       : html`${tables.map((row) => html`<${Why} row=${row} />`)}<${Rows} columns=${TABLES} rows=${tables} label="Tables" />`}<//><//>`;
 }
 
 export function Table({ name }) {
   const from = useData(`tables/${encodeURIComponent(name)}`, 5);
-  return html`<${Page} title=${`Table of ${name}`}><${Loaded} from=${from}>${({ summary, details }) => html`
+  return html`<${Page} title=${`Table for ${name}`}><${Loaded} from=${from}>${({ summary, details }) => html`
     <${Why} row=${summary} />
-    <p><a class="button" href=${to("topics", name)}>Look at its topic</a></p>
+    <p><a class="button" href=${to("topics", name)}>View topic</a></p>
     <${Facts} facts=${[
       ["State", summary.status],
       ["Rows", count(summary.rows)],
       ["Last commit", commit(summary)],
-      ["Oldest record that waits", late(summary), summary.waiting > 0 && `${plural(summary.waiting, "record")} not published yet`],
-      ["Dead letters", count(details.deadLetterCount), details.deadLetters || "every record has fitted"],
+      ["Time lag", late(summary), summary.waiting > 0 && `${plural(summary.waiting, "record")} not published yet`],
+      ["Dead letters", count(details.deadLetterCount), details.deadLetters || "no records rejected"],
     ]} />
-    <dl class="pairs"><dt>Name in the catalog</dt><dd>${summary.table}</dd><dt>Files</dt><dd>${summary.location || "none yet"}</dd></dl>
-    ${details.deadLetterCount > 0 && html`<p class="notice note">${plural(details.deadLetterCount, "record")} did not fit into the table. Each lies in ${details.deadLetters} with the reason.</p><${Command} text=${`SELECT * FROM freshet.${details.deadLetters} LIMIT 10`} />`}
+    <dl class="pairs"><dt>Catalog identifier</dt><dd>${summary.table}</dd><dt>Location</dt><dd>${summary.location || "none yet"}</dd></dl>
+    ${details.deadLetterCount > 0 && html`<p class="notice note">${plural(details.deadLetterCount, "record")} could not be written to the table. Rejected records are stored in ${details.deadLetters} with the reason.</p><${Command} text=${`SELECT * FROM freshet.${details.deadLetters} LIMIT 10`} />`}
     <h2>Snapshots</h2>
     ${details.snapshotCount === 0
-      ? html`<p class="quiet">None yet. The first comes with the first records.</p>`
-      : html`<${Rows} columns=${SNAPSHOTS} rows=${details.snapshots} label="Snapshots" />${details.snapshotCount > details.snapshots.length && html`<p class="quiet">The newest ${details.snapshots.length} of ${count(details.snapshotCount)} are shown.</p>`}`}
-    <h2>The same on the command line</h2>
+      ? html`<p class="quiet">There are no snapshots yet. The first snapshot is created when the first records are published.</p>`
+      : html`<${Rows} columns=${SNAPSHOTS} rows=${details.snapshots} label="Snapshots" />${details.snapshotCount > details.snapshots.length && html`<p class="quiet">Showing the latest ${details.snapshots.length} of ${count(details.snapshotCount)} snapshots.</p>`}`}
+    <h2>Command-line equivalent</h2>
     <${Command} text=${`bin/freshet table info --http ${location.host} --topic ${shell(name)}${visitor.isAsked ? " --command-config client.properties" : ""}`} />
   `}<//><//>`;
 }

@@ -11,12 +11,12 @@ import { GROUPS } from "./groups.js";
 const COLUMNS = [
   { name: "Topic", sort: "name", cell: (row) => html`<a href=${to("topics", row.name)}>${row.name}</a>${row.offline > 0 && html` <${State} kind="bad">${plural(row.offline, "partition")} without a leader<//>`}` },
   { name: "Partitions", sort: "partitions", isNumber: true, cell: (row) => count(row.partitions) },
-  { name: "Stored", sort: "bytes", isNumber: true, cell: (row) => bytes(row.bytes) },
-  { name: "Written", sort: "in", isNumber: true, cell: (row) => rate(row.bytesInPerSecond) },
-  { name: "Read", sort: "out", isNumber: true, cell: (row) => rate(row.bytesOutPerSecond) },
-  { name: "Records", sort: "records", isNumber: true, cell: (row) => (row.recordsInPerSecond < 0 ? "…" : `${count(row.recordsInPerSecond)}/s`) },
+  { name: "Size", sort: "bytes", isNumber: true, cell: (row) => bytes(row.bytes) },
+  { name: "Bytes in", sort: "in", isNumber: true, cell: (row) => rate(row.bytesInPerSecond) },
+  { name: "Bytes out", sort: "out", isNumber: true, cell: (row) => rate(row.bytesOutPerSecond) },
+  { name: "Records in", sort: "records", isNumber: true, cell: (row) => (row.recordsInPerSecond < 0 ? "…" : `${count(row.recordsInPerSecond)}/s`) },
   { name: "Groups", sort: "groups", isNumber: true, cell: (row) => (row.groups < 0 ? "…" : count(row.groups)) },
-  { name: "Latest group behind by", sort: "behind", isNumber: true, cell: (row) => (row.behindMs < 0 ? "–" : duration(row.behindMs)) },
+  { name: "Max time lag", sort: "behind", isNumber: true, cell: (row) => (row.behindMs < 0 ? "–" : duration(row.behindMs)) },
 ];
 
 export function Topics() {
@@ -29,13 +29,13 @@ export function Topics() {
       label="Topics"
       columns=${COLUMNS}
       parameters=${{ internal: isInternal, soon: true }}
-      extra=${html`<label><input type="checkbox" checked=${isInternal} onChange=${(event) => setInternal(event.currentTarget.checked)} /> Kafka's own</label>`}
-      empty=${html`<${Empty} title="There are no topics yet" command=${`bin/kafka-topics.sh --bootstrap-server ${at} --create --topic hello --partitions 3`}>Make the first one:<//>`}
+      extra=${html`<label><input type="checkbox" checked=${isInternal} onChange=${(event) => setInternal(event.currentTarget.checked)} /> Show internal topics</label>`}
+      empty=${html`<${Empty} title="There are no topics yet" command=${`bin/kafka-topics.sh --bootstrap-server ${at} --create --topic hello --partitions 3`}>To create a topic:<//>`}
     />
   <//>`;
 }
 
-const PLACES = { objects: "in objects only", disk: "in objects and a broker's disk cache", memory: "in objects and in memory", wal: "in the write-ahead log, not in objects yet" };
+const PLACES = { objects: "in object storage only", disk: "in object storage and a broker's disk cache", memory: "in object storage and memory", wal: "in the write-ahead log, not yet uploaded" };
 
 /** One partition from its log start to its end, by offsets. */
 function along(row) {
@@ -62,13 +62,13 @@ const inWords = (sizes) => places(sizes).map(([kind, amount]) => `${bytes(amount
 const PARTITIONS = [
   { name: "Partition", cell: (row) => row.partition },
   { name: "Leader", cell: (row) => row.leader },
-  { name: "From", isNumber: true, cell: (row) => count(row.startOffset) },
-  { name: "In objects up to", isNumber: true, cell: (row) => count(row.committedEndOffset) },
-  { name: "End", isNumber: true, cell: (row) => count(row.endOffset) },
-  { name: "In objects", isNumber: true, cell: (row) => bytes(row.objectBytes) },
+  { name: "Log start offset", isNumber: true, cell: (row) => count(row.startOffset) },
+  { name: "Uploaded up to", isNumber: true, cell: (row) => count(row.committedEndOffset) },
+  { name: "Log end offset", isNumber: true, cell: (row) => count(row.endOffset) },
+  { name: "In object storage", isNumber: true, cell: (row) => bytes(row.objectBytes) },
   { name: "In the WAL only", isNumber: true, cell: (row) => bytes(row.walBytes) },
-  { name: "Where", cell: (row) => html`<${Strip} parts=${along(row)} label=${inWords(row) || "empty"} />` },
-  { name: "Oldest", cell: (row) => (row.oldestMs < 0 ? "–" : time(row.oldestMs).slice(0, 16)) },
+  { name: "Location", cell: (row) => html`<${Strip} parts=${along(row)} label=${inWords(row) || "empty"} />` },
+  { name: "Oldest record", cell: (row) => (row.oldestMs < 0 ? "–" : time(row.oldestMs).slice(0, 16)) },
 ];
 
 export function Topic({ name }) {
@@ -81,33 +81,33 @@ export function Topic({ name }) {
     const sizes = { objectBytes: objects, walBytes: wal, diskBytes: sum("diskBytes"), memoryBytes: sum("memoryBytes") };
     const configs = Object.entries(topic.configs);
     return html`
-      ${topic.missing.length > 0 && html`<p class="notice bad">Nothing is known of ${plural(topic.missing.length, "partition")}: ${topic.missing.slice(0, 20).join(", ")}. Their leader does not answer; see <a href=${to("overview")}>Overview</a>.</p>`}
-      <p><a class="button" href=${to("messages", name)}>Look at its messages</a></p>
+      ${topic.missing.length > 0 && html`<p class="notice bad">No data is available for ${plural(topic.missing.length, "partition")}: ${topic.missing.slice(0, 20).join(", ")}. The leader is not responding. See <a href=${to("overview")}>Overview</a>.</p>`}
+      <p><a class="button" href=${to("messages", name)}>View messages</a></p>
       <${Facts} facts=${[
         ["Partitions", count(topic.partitions.length + topic.missing.length)],
         ["Offsets", count(sum("endOffset") - sum("startOffset"))],
-        ["In objects", bytes(objects), plural(sum("segments"), "segment")],
+        ["In object storage", bytes(objects), plural(sum("segments"), "segment")],
         ["In the WAL only", bytes(wal), "until the next upload"],
       ]} />
-      ${objects + wal > 0 && html`<h2>Where its bytes are</h2>
+      ${objects + wal > 0 && html`<h2>Data location</h2>
         <${Strip} parts=${places(sizes).map(([kind, amount]) => [`${bytes(amount)} ${PLACES[kind]}`, amount, kind])} label=${inWords(sizes)} />
         <p class="legend">${places(sizes).map(([kind, amount]) => html`<span><i class=${kind}></i> ${bytes(amount)} ${PLACES[kind]}</span>`)}</p>`}
-      ${objects + wal === 0 && html`<${Empty} title="It is empty" command=${`bin/kafka-console-producer.sh --bootstrap-server ${at} --topic ${shell(name)}`}>Write something:<//>`}
-      <${Traffic} traffic=${topic.hour} title="Traffic of the last hour" none="little or none; each broker draws its 200 busiest topics" />
-      <h2>Who reads it</h2>
+      ${objects + wal === 0 && html`<${Empty} title="This topic is empty" command=${`bin/kafka-console-producer.sh --bootstrap-server ${at} --topic ${shell(name)}`}>To produce records:<//>`}
+      <${Traffic} traffic=${topic.hour} title="Traffic in the last hour" none="little or none (each broker tracks only its 200 busiest topics)" />
+      <h2>Consumer groups</h2>
       ${topic.groups.length === 0 && topic.isPartial
-        ? html`<p class="quiet" role="status">Asking the groups …</p>`
+        ? html`<p class="quiet" role="status">Loading groups…</p>`
         : topic.groups.length === 0
-        ? html`<p class="quiet">No group has committed an offset of this topic. Read it as one:</p><${Command} text=${`bin/kafka-console-consumer.sh --bootstrap-server ${at} --topic ${shell(name)} --group my-group --from-beginning`} />`
+        ? html`<p class="quiet">No group has committed an offset for this topic. To consume it with a consumer group:</p><${Command} text=${`bin/kafka-console-consumer.sh --bootstrap-server ${at} --topic ${shell(name)} --group my-group --from-beginning`} />`
         : html`<${Rows} columns=${GROUPS} rows=${topic.groups} label="Groups" />`}
       <h2>Partitions</h2>
       <${Rows} columns=${PARTITIONS} rows=${topic.partitions.slice(0, 500)} label="Partitions" />
-      ${topic.partitions.length > 500 && html`<p class="quiet">The first 500 are shown.</p>`}
-      <h2>Settings of its own</h2>
+      ${topic.partitions.length > 500 && html`<p class="quiet">Showing the first 500 partitions.</p>`}
+      <h2>Configuration overrides</h2>
       ${configs.length === 0
-        ? html`<p class="quiet">None: the broker's defaults hold.</p>`
+        ? html`<p class="quiet">This topic uses the broker defaults.</p>`
         : html`<dl class="pairs">${configs.map(([key, value]) => html`<dt>${key}</dt><dd>${value}</dd>`)}</dl>`}
-      <p>Keep its records for a day, for example:</p>
+      <p>For example, to retain records for one day:</p>
       <${Command} text=${`bin/kafka-configs.sh --bootstrap-server ${at} --alter --topic ${shell(name)} --add-config retention.ms=86400000`} />
     `;
   }}<//><//>`;
