@@ -4,6 +4,7 @@ package io.freshet.broker.coordinator;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.SharedBytes;
+import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.storage.StreamLog.StreamRead;
 import java.util.concurrent.CompletableFuture;
@@ -40,8 +41,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
     /** How much one read asks for; large enough for few round trips to the object store, small beside the heap. */
     private static final int READ_BYTES = 4 << 20;
 
-    private static final long FIRST_PAUSE_MS = 100;
-    private static final long LONGEST_PAUSE_MS = 5_000;
+    private static final Backoff BACKOFF = new Backoff(100, 5_000);
 
     private final Elections elections;
     private final Executor executor;
@@ -79,7 +79,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
         private final long startMs;
         private final long endOffset;
         private final CompletableFuture<LoadSummary> done = new CompletableFuture<>();
-        private long pauseMs = FIRST_PAUSE_MS;
+        private int failures;
         private long startedReplayMs = -1;
         private long recordCount;
         private long sizeBytes;
@@ -111,6 +111,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
                 fail(error);
                 return;
             }
+            long pauseMs = BACKOFF.delayMs(++failures);
             LOG.warn(
                     "{} could not be read at offset {}; its coordinator waits, it is tried again in {} ms: {}",
                     log.id(),
@@ -118,7 +119,6 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
                     pauseMs,
                     FreshetException.unwrap(error).getMessage());
             scheduler.schedule(pauseMs, () -> run(() -> next(offset)));
-            pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
         }
 
         /** On the executor; whatever it throws, and its refusal when it has stopped, ends the load. */
@@ -140,7 +140,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
             if (startedReplayMs < 0) {
                 startedReplayMs = time.milliseconds();
             }
-            pauseMs = FIRST_PAUSE_MS;
+            failures = 0;
             long nextOffset;
             try {
                 nextOffset = replay(offset, read);

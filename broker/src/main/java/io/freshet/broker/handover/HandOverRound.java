@@ -4,6 +4,7 @@ package io.freshet.broker.handover;
 import io.freshet.broker.partition.MovablePartition;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MoveWish;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ final class HandOverRound {
     /** Between looks at partitions that are not settled, and between tries to learn an outcome. */
     static final long PAUSE_MS = 20;
 
-    private static final long LONGEST_PAUSE_MS = 1_000;
+    private static final Backoff BACKOFF = new Backoff(PAUSE_MS, 1_000);
 
     private final HandOverParts parts;
     private final HandOverMeters meters;
@@ -219,7 +220,7 @@ final class HandOverRound {
                         going.size(),
                         cause.getMessage());
                 keepNobodyWaiting();
-                return takeBack(going, PAUSE_MS);
+                return takeBack(going, 1);
             }
         }
     }
@@ -229,7 +230,7 @@ final class HandOverRound {
      * seems to lead yet it takes anew, under a new leader epoch. Then the lost command is void, and the partitions are opened
      * again.
      */
-    private CompletableFuture<Outcome> takeBack(List<Leaving> going, long pauseMs) {
+    private CompletableFuture<Outcome> takeBack(List<Leaving> going, int attempt) {
         List<Leaving> undecided =
                 going.stream().filter(one -> isOpenHere(one.partition())).toList();
         if (undecided.isEmpty()) {
@@ -248,10 +249,8 @@ final class HandOverRound {
                             if (error != null && FreshetException.of(error).kind() == ErrorKind.FENCED) {
                                 return CompletableFuture.completedFuture(new Outcome(0, FreshetException.of(error)));
                             }
-                            return pause(pauseMs)
-                                    .thenComposeAsync(
-                                            nothing -> takeBack(going, Math.min(LONGEST_PAUSE_MS, 2 * pauseMs)),
-                                            parts.executor());
+                            return pause(BACKOFF.delayMs(attempt))
+                                    .thenComposeAsync(nothing -> takeBack(going, attempt + 1), parts.executor());
                         },
                         parts.executor())
                 .thenCompose(next -> next);

@@ -4,6 +4,7 @@ package io.freshet.broker.handover;
 import io.freshet.broker.partition.MovablePartition;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.MoveWish;
@@ -31,8 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class HandOvers implements MetadataNode.ImageListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HandOvers.class);
     private static final long LOOK_PERIOD_MS = 250;
-    private static final long FIRST_PAUSE_MS = 500;
-    private static final long LONGEST_PAUSE_MS = 15_000;
+    private static final Backoff BACKOFF = new Backoff(500, 15_000);
 
     /** What one round moves at most: a bound on its commit and its command. */
     static final int MAX_PARTITIONS = 4_000;
@@ -48,7 +48,7 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
 
     private boolean isRunning;
     private boolean isPaused;
-    private long pauseMs = FIRST_PAUSE_MS;
+    private int failures;
 
     public HandOvers(HandOverParts parts) {
         this.parts = parts;
@@ -158,11 +158,12 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
                         : outcome.failure();
         int moved = outcome == null ? 0 : outcome.moved();
         if (failure == null && moved > 0) {
-            pauseMs = FIRST_PAUSE_MS;
+            failures = 0;
             LOG.info("Handed {} of {} partitions over", moved, wanted);
             look();
             return;
         }
+        long pauseMs = BACKOFF.delayMs(++failures);
         if (!closed) {
             LOG.info(
                     "Handed {} of {} partitions over; trying again in {} ms{}",
@@ -173,7 +174,6 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
         }
         isPaused = true;
         parts.scheduler().schedule(pauseMs, this::resume);
-        pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * pauseMs);
     }
 
     private void resume() {

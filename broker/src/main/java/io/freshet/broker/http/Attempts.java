@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.http;
 
+import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 final class Attempts {
     static final int FREE = 5;
     static final long LONGEST_WAIT_MS = 30_000;
-    private static final long FIRST_WAIT_MS = 1_000;
+    private static final Backoff BACKOFF = new Backoff(1_000, LONGEST_WAIT_MS);
     private static final long FORGOTTEN_NS = TimeUnit.MINUTES.toNanos(10);
     private static final int REMEMBERED = 10_000;
 
@@ -34,7 +35,7 @@ final class Attempts {
         if (known == null || known.count < FREE) {
             return 0;
         }
-        long waitMs = Math.min(LONGEST_WAIT_MS, FIRST_WAIT_MS << Math.min(20, known.count - FREE));
+        long waitMs = BACKOFF.delayMs(known.count - FREE + 1);
         long passedMs = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - known.lastNs);
         return Math.max(0, waitMs - passedMs);
     }

@@ -2,6 +2,7 @@
 package io.freshet.broker.transaction;
 
 import io.freshet.broker.coordinator.BrokerRequests;
+import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MetadataNode;
 import java.util.ArrayList;
@@ -34,8 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MarkerDelivery {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerDelivery.class);
-    private static final long FIRST_PAUSE_MS = 20;
-    private static final long LONGEST_PAUSE_MS = 1_000;
+    private static final Backoff BACKOFF = new Backoff(20, 1_000);
 
     private final int nodeId;
     private final String listener;
@@ -86,7 +86,7 @@ public final class MarkerDelivery {
         private final Mandate mandate;
         private final Set<TopicPartition> missing;
         private final CompletableFuture<Boolean> done = new CompletableFuture<>();
-        private long pauseMs = FIRST_PAUSE_MS;
+        private int failures;
 
         Delivery(String id, TxnTransitMetadata ended, int coordinatorEpoch, Mandate mandate) {
             this.id = id;
@@ -121,8 +121,7 @@ public final class MarkerDelivery {
             if (missing.isEmpty()) {
                 done.complete(true);
             } else {
-                scheduler.schedule(pauseMs, this::tryAll);
-                pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
+                scheduler.schedule(BACKOFF.delayMs(++failures), this::tryAll);
             }
         }
 

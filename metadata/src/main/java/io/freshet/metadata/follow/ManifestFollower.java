@@ -3,6 +3,7 @@ package io.freshet.metadata.follow;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.ManifestPages;
 import io.freshet.metadata.ManifestPages.Page;
@@ -35,8 +36,7 @@ public final class ManifestFollower {
     private static final Logger LOG = LoggerFactory.getLogger(ManifestFollower.class);
     private static final int MAX_QUERIES = 4;
     private static final int STREAMS_PER_QUERY = 200;
-    private static final long LONGEST_PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Backoff BACKOFF = new Backoff(100, 5_000);
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(30);
 
     /**
@@ -70,7 +70,7 @@ public final class ManifestFollower {
     private final Map<Long, Long> releaseAtNs = new HashMap<>();
     private final Map<Long, List<Waiter>> waiters = new HashMap<>();
     private int queries;
-    private long pauseNs;
+    private int failures;
     private long notBeforeNs;
 
     private record Waiter(CompletableFuture<Void> future, long untilNs) {}
@@ -247,7 +247,7 @@ public final class ManifestFollower {
                 .whenComplete((pages, error) -> metadataThread.run(() -> {
                     queries--;
                     if (error == null) {
-                        pauseNs = 0;
+                        failures = 0;
                         answered(asked, pages);
                     } else {
                         failed(asked, FreshetException.of(error));
@@ -293,15 +293,15 @@ public final class ManifestFollower {
 
     private void failed(List<ManifestLoad> asked, FreshetException error) {
         asked.stream().filter(holdings::isLoading).forEach(queued::add);
-        pauseNs = Math.min(LONGEST_PAUSE_NS, Math.max(FIRST_PAUSE_NS, 2 * pauseNs));
-        notBeforeNs = clock.nanoTime() + pauseNs;
+        long pauseMs = BACKOFF.delayMs(++failures);
+        notBeforeNs = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
         LOG.warn(
                 "The manifests of {} streams that this broker leads could not be read from the quorum's leader ({}: {}); trying"
                         + " again in {} ms{}",
                 asked.size(),
                 error.kind(),
                 error.getMessage(),
-                TimeUnit.NANOSECONDS.toMillis(pauseNs),
+                pauseMs,
                 error.kind() == ErrorKind.INVALID
                         ? ". Until the nodes that vote are upgraded, these streams cannot be served here"
                         : "");

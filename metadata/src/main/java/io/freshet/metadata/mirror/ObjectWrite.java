@@ -3,6 +3,7 @@ package io.freshet.metadata.mirror;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.mirror.MirrorObject.Header;
 import java.nio.ByteBuffer;
@@ -22,13 +23,13 @@ final class ObjectWrite {
 
     private final MirrorStore store;
     private final Scheduler scheduler;
-    private final long maxRetryMs;
+    private final Backoff backoff;
     private final BooleanSupplier isCancelled;
     private final String key;
     private final Header header;
     private final List<ByteBuffer> body;
     private final CompletableFuture<Header> found = new CompletableFuture<>();
-    private long delayMs;
+    private int failures;
     private volatile String lastError = "no answer yet";
 
     ObjectWrite(
@@ -41,12 +42,11 @@ final class ObjectWrite {
             List<ByteBuffer> encodedRuns) {
         this.store = store;
         this.scheduler = scheduler;
-        this.maxRetryMs = maxRetryMs;
+        this.backoff = new Backoff(Math.max(1, maxRetryMs / FIRST_DELAY_DIVISOR), maxRetryMs);
         this.isCancelled = isCancelled;
         this.key = key;
         this.header = header;
         this.body = MirrorObject.encode(header, encodedRuns);
-        this.delayMs = Math.max(1, maxRetryMs / FIRST_DELAY_DIVISOR);
     }
 
     /** Begins; completes, on any thread, with the header of what lies under the key then: this one's, or another writer's. */
@@ -106,6 +106,7 @@ final class ObjectWrite {
     }
 
     private void retry(FreshetException error) {
+        long delayMs = backoff.delayMs(++failures);
         if (error.kind() == ErrorKind.INTERNAL) {
             LOG.error("Writing {} failed unexpectedly", key, error);
         } else {
@@ -113,6 +114,5 @@ final class ObjectWrite {
         }
         lastError = String.valueOf(error.getMessage());
         scheduler.schedule(delayMs, this::attempt);
-        delayMs = Math.min(maxRetryMs, 2 * delayMs);
     }
 }

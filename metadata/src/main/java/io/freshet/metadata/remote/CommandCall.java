@@ -3,6 +3,7 @@ package io.freshet.metadata.remote;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.metadata.command.CommandType;
 import io.freshet.metadata.remote.CommandRouting.Limits;
@@ -312,9 +313,8 @@ final class CommandCall<Q, A> {
         }
         controller.countRetried();
         Limits limits = routing.limits();
-        long longestMs = Math.min(limits.longestPauseMs(), limits.firstPauseMs() << Math.min(pauses, 20));
-        pauses++;
-        long pauseMs = Math.max(1, longestMs - (long) (routing.randomness().nextDouble() * longestMs / 2));
+        Backoff backoff = new Backoff(limits.firstPauseMs(), limits.longestPauseMs());
+        long pauseMs = Math.max(1, backoff.equalJitterMs(++pauses, routing.randomness()));
         Waiting waiting = new Waiting();
         phase.set(waiting);
         routing.scheduler().schedule(pauseMs, () -> resume(waiting));

@@ -3,6 +3,7 @@ package io.freshet.objectstore.retry;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.RetryLoop;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
@@ -43,7 +44,7 @@ final class ConditionalPut {
 
     private void attempt() {
         attempts++;
-        Retries.start(() -> driver.create(key, body, nonce)).whenComplete((outcome, error) -> {
+        RetryLoop.start(() -> driver.create(key, body, nonce)).whenComplete((outcome, error) -> {
             if (error != null) {
                 onFailure(FreshetException.of(error));
             } else if (outcome == PutOutcome.CREATED) {

@@ -3,6 +3,7 @@ package io.freshet.objectstore.retry;
 
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.objectstore.metrics.RequestMeter;
 import java.util.concurrent.CompletableFuture;
@@ -27,25 +28,13 @@ public final class Retries {
 
     /** The result of the first try that succeeds, or the error of the last one. */
     public <T> CompletableFuture<T> run(String op, Supplier<CompletableFuture<T>> request) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        attempt(op, request, new FailedTries(), result);
-        return result;
-    }
-
-    private <T> void attempt(
-            String op, Supplier<CompletableFuture<T>> request, FailedTries failed, CompletableFuture<T> result) {
-        start(request).whenComplete((value, error) -> {
-            if (error == null) {
-                result.complete(value);
-                return;
-            }
-            FreshetException failure = FreshetException.of(error);
+        FailedTries failed = new FailedTries();
+        return RetryLoop.run(request, (failure, failures, retry) -> {
             failed.add(failure);
-            if (mayRetry(failure, failed)) {
-                later(op, failed, () -> attempt(op, request, failed, result));
-            } else {
-                result.completeExceptionally(failed.sum(failure));
+            if (!mayRetry(failure, failed)) {
+                throw failed.sum(failure);
             }
+            later(op, failed, retry);
         });
     }
 
@@ -57,14 +46,5 @@ public final class Retries {
     void later(String op, FailedTries failed, Runnable next) {
         meter.countRetry(op);
         scheduler.schedule(policy.delayMs(failed.count(), randomness), next);
-    }
-
-    /** The future of {@code request}; an error that it throws at once becomes a failed future. */
-    static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> request) {
-        try {
-            return request.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(FreshetException.of(e));
-        }
     }
 }

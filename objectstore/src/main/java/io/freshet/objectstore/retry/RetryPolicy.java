@@ -3,11 +3,11 @@ package io.freshet.objectstore.retry;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Randomness;
 
 /**
- * How often and how soon a failed request is repeated: exponential back-off with full jitter (a delay drawn evenly from
- * zero to the doubled bound, see "Exponential Backoff And Jitter", AWS Architecture Blog, 2015).
+ * How many times a request to the store is attempted, and the bounds of its {@link Backoff}, which has full jitter.
  *
  * @param maxAttempts tries in all, 1 or more
  * @param firstDelayMs upper bound of the first delay
@@ -31,8 +31,6 @@ public record RetryPolicy(int maxAttempts, long firstDelayMs, long maxDelayMs) {
 
     /** Milliseconds to wait after {@code failedAttempts} (1 or more) tries failed. */
     long delayMs(int failedAttempts, Randomness randomness) {
-        int doublings = Math.min(failedAttempts - 1, 30);
-        long bound = Math.min(maxDelayMs, firstDelayMs << doublings);
-        return randomness.nextLong(bound + 1);
+        return new Backoff(firstDelayMs, maxDelayMs).fullJitterMs(failedAttempts, randomness);
     }
 }

@@ -3,6 +3,7 @@ package io.freshet.objectstore.retry;
 
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.RetryLoop;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.PieceSource;
 import io.freshet.objectstore.StoreArguments;
@@ -42,7 +43,7 @@ public final class RetryingObjectStore implements ObjectStore {
             Body whole = Body.of(body);
             String nonce = nextNonce();
             if (driver.retriesPut(whole.sizeBytes())) {
-                return Retries.start(() -> driver.put(key, whole, nonce));
+                return RetryLoop.start(() -> driver.put(key, whole, nonce));
             }
             return retries.run("put", () -> driver.put(key, whole, nonce));
         });
@@ -138,6 +139,6 @@ public final class RetryingObjectStore implements ObjectStore {
     }
 
     private static <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> call) {
-        return Retries.start(call);
+        return RetryLoop.start(call);
     }
 }

@@ -2,6 +2,7 @@
 package io.freshet.storage.reclaim;
 
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.RetiredObject;
@@ -30,7 +31,7 @@ public final class ObjectReaper implements AutoCloseable {
     private static final int MAX_FAILURES = 100_000;
     private static final long MAX_PAUSE_MS = 600_000;
 
-    private record Failure(long retryNanos, long pauseMs) {}
+    private record Failure(long retryNanos, int count) {}
 
     private final StorageConfig config;
     private final StorageParts parts;
@@ -114,9 +115,10 @@ public final class ObjectReaper implements AutoCloseable {
     /** A key that fails is tried again after growing pauses, and meanwhile does not keep others from their turn. */
     private void failed(long objectId, String key, String reason) {
         Failure before = failures.get(objectId);
-        long pauseMs = before == null ? config.reapPeriodMs() : Math.min(MAX_PAUSE_MS, before.pauseMs() * 2);
+        int count = before == null ? 1 : before.count() + 1;
+        long pauseMs = new Backoff(config.reapPeriodMs(), MAX_PAUSE_MS).delayMs(count);
         if (before != null || failures.size() < MAX_FAILURES) {
-            failures.put(objectId, new Failure(parts.clock().nanoTime() + pauseMs * 1_000_000, pauseMs));
+            failures.put(objectId, new Failure(parts.clock().nanoTime() + pauseMs * 1_000_000, count));
         }
         failed.increment();
         LOG.warn("Retired object {} could not be deleted ({}); trying again in {} ms", key, reason, pauseMs);

@@ -2,6 +2,7 @@
 package io.freshet.storage.recovery;
 
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Clock;
 import io.freshet.storage.StorageParts.WalReopener;
 import io.freshet.storage.tail.StreamTail;
@@ -26,8 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LaneHealing {
     private static final Logger LOG = LoggerFactory.getLogger(LaneHealing.class);
-    private static final long FIRST_PAUSE_MS = 250;
-    private static final long LONGEST_PAUSE_MS = 4000;
+    private static final Backoff BACKOFF = new Backoff(250, 4_000);
     /** A lane that worked for so long after it was brought back is tried at once when it fails again. */
     private static final long STABLE_MS = 60_000;
 
@@ -37,7 +37,9 @@ public final class LaneHealing {
     private final Clock clock;
     private final Executor executor;
     private @Nullable FreshetException noticed;
-    private long pauseMs = FIRST_PAUSE_MS;
+    /** Of the lane, and of the attempts to reopen it since. */
+    private int failures = 1;
+
     private long notBeforeNanos;
     private volatile boolean isUploading;
     private volatile boolean isReopening;
@@ -87,9 +89,9 @@ public final class LaneHealing {
         noticed = failure;
         long now = clock.nanoTime();
         if (now - lastTryNanos > STABLE_MS * 1_000_000) {
-            pauseMs = FIRST_PAUSE_MS;
+            failures = 1;
         }
-        notBeforeNanos = now + pauseMs * 1_000_000;
+        notBeforeNanos = now + BACKOFF.delayMs(failures) * 1_000_000;
         LOG.error(
                 "WAL lane {} has failed: appends to it are refused until its records are uploaded and it works again. {}",
                 lane.name(),
@@ -97,8 +99,7 @@ public final class LaneHealing {
     }
 
     private void pauseBeforeNext() {
-        pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
-        notBeforeNanos = clock.nanoTime() + pauseMs * 1_000_000;
+        notBeforeNanos = clock.nanoTime() + BACKOFF.delayMs(++failures) * 1_000_000;
     }
 
     private boolean isNeeded() {

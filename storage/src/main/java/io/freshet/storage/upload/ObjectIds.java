@@ -16,12 +16,12 @@ final class ObjectIds {
     private static final int LOW_IDS = 32;
 
     private final StreamMetadata metadata;
-    private final Retries retries;
+    private final UploadRetries retries;
     private final Deque<CompletableFuture<Long>> waiting = new ArrayDeque<>();
     private final Deque<IdRange> ranges = new ArrayDeque<>();
     private boolean reserving;
 
-    ObjectIds(StreamMetadata metadata, Retries retries) {
+    ObjectIds(StreamMetadata metadata, UploadRetries retries) {
         this.metadata = metadata;
         this.retries = retries;
     }

@@ -28,14 +28,14 @@ final class ObjectUpload {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectUpload.class);
 
     private final UploadParts parts;
-    private final Retries retries;
+    private final UploadRetries retries;
     private final ObjectIds ids;
     private final UploadMeters meters;
     private List<SegmentRun> runs;
     private Optional<ObjectCommit> commit = Optional.empty();
     private volatile long lastPutNanos;
 
-    ObjectUpload(UploadParts parts, Retries retries, ObjectIds ids, UploadMeters meters, List<SegmentRun> runs) {
+    ObjectUpload(UploadParts parts, UploadRetries retries, ObjectIds ids, UploadMeters meters, List<SegmentRun> runs) {
         this.parts = parts;
         this.retries = retries;
         this.ids = ids;

@@ -33,7 +33,7 @@ public final class Uploader implements AutoCloseable {
 
     private final UploadParts parts;
     private final UploadMeters meters;
-    private final Retries retries;
+    private final UploadRetries retries;
     private final ObjectIds ids;
     private final long objectBytes;
     private final Cancellable tick;
@@ -55,7 +55,7 @@ public final class Uploader implements AutoCloseable {
     public Uploader(UploadParts parts) {
         this.parts = parts;
         this.meters = new UploadMeters(parts.storage().meters());
-        this.retries = new Retries(parts.storage().scheduler(), () -> closed);
+        this.retries = new UploadRetries(parts.storage().scheduler(), () -> closed);
         this.ids = new ObjectIds(parts.storage().metadata(), retries);
         this.freeRounds = parts.config().uploadsInFlight();
         long room =

@@ -48,15 +48,15 @@ public final class S3Wal implements WriteAheadLog {
         this.config = config;
         this.tasks = tasks;
         this.metrics = new S3WalMetrics(services.meters());
-        Backoff backoff = new Backoff(tasks, services.scheduler(), services.randomness());
-        SlotDeletions deletions = new SlotDeletions(store, tasks, backoff);
+        LaneRetries retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
+        SlotDeletions deletions = new SlotDeletions(store, tasks, retries);
         this.trimmer = new SlotTrimmer(
-                registry, backoff, deletions, new WalKey(config.brokerId(), config.brokerEpoch()), this::fail);
+                registry, retries, deletions, new WalKey(config.brokerId(), config.brokerEpoch()), this::fail);
         SlotWrite.Context slots = new SlotWrite.Context(
                 store,
                 format,
                 tasks,
-                backoff,
+                retries,
                 services,
                 new PutLatency(),
                 metrics,

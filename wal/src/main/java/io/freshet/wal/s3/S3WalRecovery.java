@@ -31,7 +31,7 @@ public final class S3WalRecovery {
     private final WalRegistry registry;
     private final SlotFormat format;
     private final SerialTasks tasks;
-    private final Backoff backoff;
+    private final LaneRetries retries;
     private final SlotListing listing;
     private final WalEnd end;
 
@@ -62,9 +62,9 @@ public final class S3WalRecovery {
         this.registry = registry;
         this.format = format;
         this.tasks = tasks;
-        this.backoff = new Backoff(tasks, services.scheduler(), services.randomness());
-        this.listing = new SlotListing(store, backoff);
-        this.end = new WalEnd(writerId, store, registry, format, tasks, backoff);
+        this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
+        this.listing = new SlotListing(store, retries);
+        this.end = new WalEnd(writerId, store, registry, format, tasks, retries);
     }
 
     /**
@@ -86,13 +86,13 @@ public final class S3WalRecovery {
 
     /** Every slot is verified; the seal says where the streams in them end. */
     private CompletableFuture<Content> read(WalState wal, NavigableMap<Long, Long> slots, long endSlot) {
-        return new SlotReads(store, format, tasks, backoff, readAheadSlots)
+        return new SlotReads(store, format, tasks, retries, readAheadSlots)
                 .read(wal, slots, endSlot, (lsn, streamId, leaderEpoch, baseOffset, endOffset, payload) -> {});
     }
 
     private CompletableFuture<Void> seal(WalState wal, Content content) {
         WalSeal seal = new WalSeal(wal.brokerId(), wal.brokerEpoch(), content.endSlot(), content.streamEnds());
-        return backoff.repeat(TRIES, () -> registry.seal(seal))
+        return retries.repeat(TRIES, () -> registry.seal(seal))
                 .thenRun(() -> LOG.info(
                         "Sealed the S3 WAL of broker {} epoch {}: slots {} to {}, {} records",
                         wal.brokerId(),
@@ -104,7 +104,7 @@ public final class S3WalRecovery {
 
     /** A seal that another made of the WAL as it was a little earlier or later is as good. */
     private CompletableFuture<Void> unlessSealed(WalState wal, FreshetException failure) {
-        return backoff.repeat(TRIES, () -> registry.refreshed(wal.brokerId(), wal.brokerEpoch()))
+        return retries.repeat(TRIES, () -> registry.refreshed(wal.brokerId(), wal.brokerEpoch()))
                 .thenCompose(present -> present.isEmpty() || present.get().isSealed()
                         ? CompletableFuture.<Void>completedFuture(null)
                         : CompletableFuture.<Void>failedFuture(failure));

@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
@@ -38,7 +39,7 @@ public final class SealedWals {
     private final WalRegistry registry;
     private final SlotFormat format;
     private final SerialTasks tasks;
-    private final Backoff backoff;
+    private final LaneRetries retries;
     private final SlotListing listing;
     private final S3WalServices services;
     private final WalSeals seals;
@@ -102,8 +103,8 @@ public final class SealedWals {
         this.format = format;
         this.services = services;
         this.tasks = new SerialTasks(services.executor());
-        this.backoff = new Backoff(tasks, services.scheduler(), services.randomness());
-        this.listing = new SlotListing(store, backoff);
+        this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
+        this.listing = new SlotListing(store, retries);
         this.seals = new WalSeals(catalog);
         this.slotsRead = services.meters().counter("freshet.wal.s3.sealed.slots.read");
     }
@@ -143,7 +144,7 @@ public final class SealedWals {
         source.waiting.add(request);
         if (!source.isBusy) {
             source.isBusy = true;
-            backoff.after(GATHER_MS, () -> gather(source));
+            retries.after(GATHER_MS, () -> gather(source));
         }
     }
 
@@ -154,7 +155,7 @@ public final class SealedWals {
             due.add(source);
             startPasses();
         } else {
-            backoff.after(GATHER_MS, () -> gather(source));
+            retries.after(GATHER_MS, () -> gather(source));
         }
     }
 
@@ -164,7 +165,7 @@ public final class SealedWals {
             passes++;
             Source next = source;
             Pass pass = new Pass(next);
-            Backoff.start(pass::run).whenComplete((done, error) -> tasks.execute(() -> ended(next, pass, error)));
+            RetryLoop.start(pass::run).whenComplete((done, error) -> tasks.execute(() -> ended(next, pass, error)));
         }
     }
 
@@ -193,7 +194,7 @@ public final class SealedWals {
             pass.failAll(failure);
             return;
         }
-        backoff.repeat(3, () -> registry.refreshed(key.brokerId(), key.brokerEpoch()))
+        retries.repeat(3, () -> registry.refreshed(key.brokerId(), key.brokerEpoch()))
                 .whenComplete((present, error) -> {
                     boolean isFreed =
                             error == null && (present.isEmpty() || present.get().isFreed());
@@ -236,7 +237,7 @@ public final class SealedWals {
             return listed.thenCompose(found -> {
                 source.sizes = found;
                 SlotReads reads = new SlotReads(
-                        store, format, tasks, backoff, bounds.readAheadSlots(), bounds.readAheadBytes() / PASSES);
+                        store, format, tasks, retries, bounds.readAheadSlots(), bounds.readAheadBytes() / PASSES);
                 return reads.read(wal, found, wal.sealedEndSlot(), this::isWanted, this::visit)
                         .thenAccept(done -> slotEnded());
             });

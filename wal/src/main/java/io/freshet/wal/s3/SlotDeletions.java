@@ -2,6 +2,7 @@
 package io.freshet.wal.s3;
 
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.RetryLoop;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
@@ -25,7 +26,7 @@ final class SlotDeletions {
 
     private final ObjectStore store;
     private final SerialTasks tasks;
-    private final Backoff backoff;
+    private final LaneRetries retries;
     private final ArrayDeque<String> queue = new ArrayDeque<>();
     private final Set<String> busy = new HashSet<>();
     private final Set<String> held = new HashSet<>();
@@ -33,10 +34,10 @@ final class SlotDeletions {
     private boolean isStopped;
     private int failures;
 
-    SlotDeletions(ObjectStore store, SerialTasks tasks, Backoff backoff) {
+    SlotDeletions(ObjectStore store, SerialTasks tasks, LaneRetries retries) {
         this.store = store;
         this.tasks = tasks;
-        this.backoff = backoff;
+        this.retries = retries;
     }
 
     void add(int brokerId, long brokerEpoch, long fromSlot, long endSlot) {
@@ -79,7 +80,7 @@ final class SlotDeletions {
         while (keys.size() < MAX_KEYS && !queue.isEmpty()) {
             keys.add(queue.remove());
         }
-        Backoff.start(() -> store.delete(keys))
+        RetryLoop.start(() -> store.delete(keys))
                 .whenComplete((outcome, error) -> tasks.execute(() -> deleted(keys, outcome, error)));
     }
 
@@ -107,7 +108,7 @@ final class SlotDeletions {
             return;
         }
         queue.addAll(left);
-        backoff.later(failures, () -> {
+        retries.later(failures, () -> {
             isDeleting = false;
             pump();
         });

@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.RetryLoop;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,7 @@ final class SlotIds {
 
     private final WalRegistry registry;
     private final SerialTasks tasks;
-    private final Backoff backoff;
+    private final LaneRetries retries;
     private final Consumer<FreshetException> onFenced;
     private long next;
     private long end;
@@ -28,10 +29,10 @@ final class SlotIds {
     private int failures;
 
     /** {@code onFenced} is told when the quorum refuses this registration. */
-    SlotIds(WalRegistry registry, SerialTasks tasks, Backoff backoff, Consumer<FreshetException> onFenced) {
+    SlotIds(WalRegistry registry, SerialTasks tasks, LaneRetries retries, Consumer<FreshetException> onFenced) {
         this.registry = registry;
         this.tasks = tasks;
-        this.backoff = backoff;
+        this.retries = retries;
         this.onFenced = onFenced;
     }
 
@@ -62,7 +63,7 @@ final class SlotIds {
             return;
         }
         isAsking = true;
-        Backoff.start(() -> registry.reserveObjectIds(RANGE))
+        RetryLoop.start(() -> registry.reserveObjectIds(RANGE))
                 .whenComplete((range, error) -> tasks.execute(() -> {
                     if (error == null) {
                         isAsking = false;
@@ -84,6 +85,6 @@ final class SlotIds {
         if (failures == 1 || failures % 60 == 0) {
             LOG.warn("The S3 WAL could not reserve ids for slots ({}); it tries again", failure.getMessage());
         }
-        backoff.later(failures, () -> isAsking = false);
+        retries.later(failures, () -> isAsking = false);
     }
 }

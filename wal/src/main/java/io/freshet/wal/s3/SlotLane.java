@@ -71,7 +71,7 @@ final class SlotLane implements SlotWrite.Listener {
         this.pacer = new BatchPacer(config.batching(), now());
         this.writers = new WaitingWriters(config.batching());
         this.fenceWatch = new FenceWatch(parts.services.clock(), config.proofLimitMs(), opened);
-        this.ids = new SlotIds(parts.registry, parts.slots.tasks(), parts.slots.backoff(), this::fail);
+        this.ids = new SlotIds(parts.registry, parts.slots.tasks(), parts.slots.retries(), this::fail);
         this.stallLoggedAtNs = now() - STALL_LOG_PERIOD_NS;
         ids.prepare();
     }
@@ -142,7 +142,7 @@ final class SlotLane implements SlotWrite.Listener {
         }
         timerDueNs = dueNs;
         long delayMs = TimeUnit.NANOSECONDS.toMillis(delayNs + 999_999);
-        timer = parts.slots.backoff().after(delayMs, () -> timer = null);
+        timer = parts.slots.retries().after(delayMs, () -> timer = null);
     }
 
     private void disarm() {
@@ -248,7 +248,7 @@ final class SlotLane implements SlotWrite.Listener {
         long atNs = now();
         long atWallMs = parts.services.clock().wallMs();
         parts.slots
-                .backoff()
+                .retries()
                 .repeat(Integer.MAX_VALUE, () -> parts.registry.refreshed(config.brokerId(), config.brokerEpoch()))
                 .whenComplete((present, error) -> {
                     isProving = false;
@@ -342,7 +342,7 @@ final class SlotLane implements SlotWrite.Listener {
                 end();
             } else {
                 disarm();
-                parts.slots.backoff().after(timeoutMs, () -> fail(closed()));
+                parts.slots.retries().after(timeoutMs, () -> fail(closed()));
             }
         }
         return ended;

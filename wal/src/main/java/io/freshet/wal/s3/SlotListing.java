@@ -16,11 +16,11 @@ final class SlotListing {
     private static final int TRIES = 10;
 
     private final ObjectStore store;
-    private final Backoff backoff;
+    private final LaneRetries retries;
 
-    SlotListing(ObjectStore store, Backoff backoff) {
+    SlotListing(ObjectStore store, LaneRetries retries) {
         this.store = store;
-        this.backoff = backoff;
+        this.retries = retries;
     }
 
     /** Slots from {@code fromSlot} on with their sizes. Keys under the prefix that are no slots are passed over. */
@@ -32,7 +32,7 @@ final class SlotListing {
 
     private CompletableFuture<NavigableMap<Long, Long>> page(
             String prefix, String startAfter, NavigableMap<Long, Long> found) {
-        return backoff.<ListPage>repeat(TRIES, () -> store.list(prefix, startAfter, PAGE_KEYS))
+        return retries.<ListPage>repeat(TRIES, () -> store.list(prefix, startAfter, PAGE_KEYS))
                 .thenCompose(page -> {
                     List<ObjectStat> objects = page.objects();
                     for (ObjectStat object : objects) {

@@ -31,7 +31,7 @@ final class SlotReads {
     private final ObjectStore store;
     private final SlotFormat format;
     private final SerialTasks tasks;
-    private final Backoff backoff;
+    private final LaneRetries retries;
     private final int readAheadSlots;
     private final long readAheadBytes;
     private final ArrayDeque<Read> ahead = new ArrayDeque<>();
@@ -39,21 +39,21 @@ final class SlotReads {
     private long nextSlot;
     private LongPredicate wanted = ALL;
 
-    SlotReads(ObjectStore store, SlotFormat format, SerialTasks tasks, Backoff backoff, int readAheadSlots) {
-        this(store, format, tasks, backoff, readAheadSlots, READ_AHEAD_BYTES);
+    SlotReads(ObjectStore store, SlotFormat format, SerialTasks tasks, LaneRetries retries, int readAheadSlots) {
+        this(store, format, tasks, retries, readAheadSlots, READ_AHEAD_BYTES);
     }
 
     SlotReads(
             ObjectStore store,
             SlotFormat format,
             SerialTasks tasks,
-            Backoff backoff,
+            LaneRetries retries,
             int readAheadSlots,
             long readAheadBytes) {
         this.store = store;
         this.format = format;
         this.tasks = tasks;
-        this.backoff = backoff;
+        this.retries = retries;
         this.readAheadSlots = readAheadSlots;
         this.readAheadBytes = readAheadBytes;
     }
@@ -170,7 +170,7 @@ final class SlotReads {
         if (sizeBytes > Integer.MAX_VALUE) {
             return CompletableFuture.failedFuture(damaged(key, "has " + sizeBytes + " bytes, more than any slot"));
         }
-        return backoff.<ByteBuffer>repeat(TRIES, () -> {
+        return retries.<ByteBuffer>repeat(TRIES, () -> {
                     ByteBuffer target = ByteBuffer.allocate((int) sizeBytes);
                     return store.read(SlotWrite.keyOf(key), 0, target).thenApply(read -> target.flip());
                 })

@@ -22,7 +22,7 @@ final class SlotTrimmer {
     private static final Logger LOG = LoggerFactory.getLogger(SlotTrimmer.class);
 
     private final WalRegistry registry;
-    private final Backoff backoff;
+    private final LaneRetries retries;
     private final SlotDeletions deletions;
     private final Consumer<FreshetException> onFenced;
     private final WalKey own;
@@ -45,12 +45,12 @@ final class SlotTrimmer {
      */
     SlotTrimmer(
             WalRegistry registry,
-            Backoff backoff,
+            LaneRetries retries,
             SlotDeletions deletions,
             WalKey own,
             Consumer<FreshetException> onFenced) {
         this.registry = registry;
-        this.backoff = backoff;
+        this.retries = retries;
         this.deletions = deletions;
         this.own = own;
         this.onFenced = onFenced;
@@ -87,7 +87,7 @@ final class SlotTrimmer {
         }
         isTrimming = true;
         long lsn = targetLsn;
-        backoff.repeat(Integer.MAX_VALUE, () -> registry.trim(own.brokerId(), own.brokerEpoch(), lsn))
+        retries.repeat(Integer.MAX_VALUE, () -> registry.trim(own.brokerId(), own.brokerEpoch(), lsn))
                 .whenComplete((done, error) -> {
                     isTrimming = false;
                     if (error == null) {

@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.objectstore.ObjectStore;
@@ -44,7 +45,7 @@ final class SlotWrite {
             ObjectStore store,
             SlotFormat format,
             SerialTasks tasks,
-            Backoff backoff,
+            LaneRetries retries,
             S3WalServices services,
             PutLatency latency,
             S3WalMetrics metrics,
@@ -100,7 +101,7 @@ final class SlotWrite {
         if (context.latency.mayHedge()) {
             long slowMs = TimeUnit.NANOSECONDS.toMillis(context.latency.hedgeAfterNs()) + 1;
             long delayMs = Math.max(context.minHedgeDelayMs, slowMs);
-            hedgeTimer = context.backoff.after(delayMs, this::hedge);
+            hedgeTimer = context.retries.after(delayMs, this::hedge);
         }
     }
 
@@ -128,7 +129,7 @@ final class SlotWrite {
         outstanding++;
         context.metrics.put();
         long putAtNs = context.services.clock().nanoTime();
-        Backoff.start(() -> context.store.putIfAbsent(key, bytes.body()))
+        RetryLoop.start(() -> context.store.putIfAbsent(key, bytes.body()))
                 .whenComplete((outcome, error) -> context.tasks.execute(
                         () -> answered(context.services.clock().nanoTime() - putAtNs, outcome, error)));
     }
@@ -171,7 +172,7 @@ final class SlotWrite {
         }
         isReading = true;
         context.metrics.readBack();
-        Backoff.start(() -> context.store.stat(key))
+        RetryLoop.start(() -> context.store.stat(key))
                 .thenCompose(this::readIfAlike)
                 .whenComplete((found, error) -> context.tasks.execute(() -> {
                     isReading = false;
@@ -243,7 +244,7 @@ final class SlotWrite {
         failures++;
         listener.stalled(this, cause, failures);
         context.metrics.retried();
-        context.backoff.later(failures, () -> {
+        context.retries.later(failures, () -> {
             if (!isSettled && outstanding == 0 && !isReading) {
                 put();
             }

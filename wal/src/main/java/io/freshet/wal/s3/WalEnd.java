@@ -34,7 +34,7 @@ final class WalEnd {
     private final WalRegistry registry;
     private final SlotFormat format;
     private final SerialTasks tasks;
-    private final Backoff backoff;
+    private final LaneRetries retries;
 
     /** @param writerId broker that signs the fences */
     WalEnd(
@@ -43,13 +43,13 @@ final class WalEnd {
             WalRegistry registry,
             SlotFormat format,
             SerialTasks tasks,
-            Backoff backoff) {
+            LaneRetries retries) {
         this.writerId = writerId;
         this.store = store;
         this.registry = registry;
         this.format = format;
         this.tasks = tasks;
-        this.backoff = backoff;
+        this.retries = retries;
     }
 
     /**
@@ -84,12 +84,12 @@ final class WalEnd {
     }
 
     private CompletableFuture<SlotContent> content(WalState wal, long slot, long sizeBytes) {
-        return new SlotReads(store, format, tasks, backoff, 1).content(wal, slot, sizeBytes);
+        return new SlotReads(store, format, tasks, retries, 1).content(wal, slot, sizeBytes);
     }
 
     /** Others lie behind {@code hole}. A listing is no snapshot: it may have passed the place before the slot came. */
     private CompletableFuture<Long> unlessLost(WalState wal, NavigableMap<Long, Long> slots, long hole) {
-        return backoff.<Optional<ObjectStat>>repeat(TRIES, () -> store.stat(key(wal, hole)))
+        return retries.<Optional<ObjectStat>>repeat(TRIES, () -> store.stat(key(wal, hole)))
                 .thenCompose(stat -> {
                     if (stat.isPresent()) {
                         slots.put(hole, stat.get().sizeBytes());
@@ -124,10 +124,10 @@ final class WalEnd {
     }
 
     private CompletableFuture<Long> fence(WalState wal, NavigableMap<Long, Long> slots, long slot) {
-        return backoff.repeat(TRIES, () -> registry.reserveObjectIds(1)).thenCompose(id -> {
+        return retries.repeat(TRIES, () -> registry.reserveObjectIds(1)).thenCompose(id -> {
             SlotKey key = new SlotKey(wal.brokerId(), wal.brokerEpoch(), slot);
             SlotName name = new SlotName(key, writerId, id.first());
-            return backoff.<PutOutcome>repeat(
+            return retries.<PutOutcome>repeat(
                             TRIES,
                             () -> store.putIfAbsent(
                                     key(wal, slot), format.fence(name).body()))
@@ -147,7 +147,7 @@ final class WalEnd {
 
     /** The slot exists after all: a slot of the owner, another's fence, or our own after a lost answer. Reading will tell. */
     private CompletableFuture<Long> cameFirst(WalState wal, NavigableMap<Long, Long> slots, long slot) {
-        return backoff.<Optional<ObjectStat>>repeat(TRIES, () -> store.stat(key(wal, slot)))
+        return retries.<Optional<ObjectStat>>repeat(TRIES, () -> store.stat(key(wal, slot)))
                 .thenCompose(stat -> {
                     if (stat.isEmpty()) {
                         return CompletableFuture.failedFuture(new FreshetException(

@@ -32,7 +32,7 @@ public final class WalImport implements RecoveryVisitor {
     private final ObjectStore store;
     private final WalRegistry registry;
     private final SlotFormat format;
-    private final Backoff backoff;
+    private final LaneRetries retries;
     private final SlotListing listing;
     private final Awaiting awaiting;
     private final Map<Long, Long> streamEnds = new HashMap<>();
@@ -67,8 +67,9 @@ public final class WalImport implements RecoveryVisitor {
         this.registry = registry;
         this.format = format;
         this.awaiting = awaiting;
-        this.backoff = new Backoff(new SerialTasks(services.executor()), services.scheduler(), services.randomness());
-        this.listing = new SlotListing(store, backoff);
+        this.retries =
+                new LaneRetries(new SerialTasks(services.executor()), services.scheduler(), services.randomness());
+        this.listing = new SlotListing(store, retries);
         this.walEpoch = target.brokerEpoch();
     }
 
@@ -132,11 +133,11 @@ public final class WalImport implements RecoveryVisitor {
 
     private void put(long slot, Encoding encoding) {
         SlotKey key = new SlotKey(target.brokerId(), walEpoch, slot);
-        IdRange nonce = await(backoff.repeat(TRIES, () -> registry.reserveObjectIds(1)));
+        IdRange nonce = await(retries.repeat(TRIES, () -> registry.reserveObjectIds(1)));
         SlotName name = new SlotName(key, target.brokerId(), nonce.first());
         EncodedSlot encoded = encoding.of(name);
         PutOutcome outcome =
-                await(backoff.<PutOutcome>repeat(TRIES, () -> store.putIfAbsent(SlotWrite.keyOf(key), encoded.body())));
+                await(retries.<PutOutcome>repeat(TRIES, () -> store.putIfAbsent(SlotWrite.keyOf(key), encoded.body())));
         if (outcome != PutOutcome.CREATED && !isOurs(name, encoded.sizeBytes())) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
@@ -148,14 +149,14 @@ public final class WalImport implements RecoveryVisitor {
     /** Whether a put whose answer was lost came first. */
     private boolean isOurs(SlotName name, long sizeBytes) {
         String key = SlotWrite.keyOf(name.key());
-        boolean isAlike = await(backoff.repeat(TRIES, () -> store.stat(key)))
+        boolean isAlike = await(retries.repeat(TRIES, () -> store.stat(key)))
                 .map(stat -> stat.sizeBytes() == sizeBytes)
                 .orElse(false);
         if (!isAlike) {
             return false;
         }
         ByteBuffer found = ByteBuffer.allocate(Math.toIntExact(sizeBytes));
-        await(backoff.repeat(TRIES, () -> store.read(key, 0, found.clear())));
+        await(retries.repeat(TRIES, () -> store.read(key, 0, found.clear())));
         return format.read(
                         name.key(),
                         found.rewind().limit((int) sizeBytes),

@@ -17,7 +17,7 @@ final class WalOpening {
     private final WalRegistry registry;
     private final SerialTasks tasks;
     private final Clock clock;
-    private final Backoff backoff;
+    private final LaneRetries retries;
     private final S3WalRecovery recovery;
 
     WalOpening(
@@ -31,7 +31,7 @@ final class WalOpening {
         this.registry = registry;
         this.tasks = tasks;
         this.clock = services.clock();
-        this.backoff = new Backoff(tasks, services.scheduler(), services.randomness());
+        this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
         this.recovery = new S3WalRecovery(
                 config.brokerId(), config.flight().readAheadSlots(), store, registry, format, tasks, services);
     }
@@ -45,7 +45,7 @@ final class WalOpening {
                 .thenCompose(this::sealAll)
                 .thenCompose(done -> {
                     FenceWatch.Proof proof = FenceWatch.Proof.now(clock);
-                    return backoff.repeat(TRIES, () -> registry.open(config.brokerId(), config.brokerEpoch()))
+                    return retries.repeat(TRIES, () -> registry.open(config.brokerId(), config.brokerEpoch()))
                             .thenApply(opened -> proof);
                 });
     }

@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
@@ -43,7 +44,7 @@ public final class WalReclaim implements AutoCloseable {
     private final Parts parts;
     private final S3WalServices services;
     private final SerialTasks tasks;
-    private final Backoff backoff;
+    private final LaneRetries retries;
     private final WalSeals seals;
     private final Map<WalKey, Long> fencedSinceNs = new HashMap<>();
     private final Map<WalKey, Long> notBeforeNs = new HashMap<>();
@@ -81,7 +82,7 @@ public final class WalReclaim implements AutoCloseable {
         this.parts = parts;
         this.services = services;
         this.tasks = new SerialTasks(services.executor());
-        this.backoff = new Backoff(tasks, services.scheduler(), services.randomness());
+        this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
         this.seals = new WalSeals(parts.catalog);
         this.freedWals = services.meters().counter("freshet.wal.s3.sealed.freed");
         this.retiredWals = services.meters().counter("freshet.wal.s3.sealed.retired");
@@ -98,7 +99,7 @@ public final class WalReclaim implements AutoCloseable {
             return;
         }
         isBusy = true;
-        Backoff.start(() -> parts.lease.lease("reclaim-sealed-wals", 2 * config.periodMs() + 60_000))
+        RetryLoop.start(() -> parts.lease.lease("reclaim-sealed-wals", 2 * config.periodMs() + 60_000))
                 .thenCompose(isMine -> isMine ? work(freeable, old) : CompletableFuture.completedFuture(null))
                 .whenComplete((done, error) -> tasks.execute(() -> {
                     isBusy = false;
@@ -173,7 +174,7 @@ public final class WalReclaim implements AutoCloseable {
     }
 
     private CompletableFuture<Void> free(WalState wal) {
-        return backoff.repeat(TRIES, () -> parts.registry.trim(wal.brokerId(), wal.brokerEpoch(), wal.sealedEndSlot()))
+        return retries.repeat(TRIES, () -> parts.registry.trim(wal.brokerId(), wal.brokerEpoch(), wal.sealedEndSlot()))
                 .thenCompose(trimmed -> {
                     freedWals.increment();
                     LOG.info("{} is freed: objects hold all of it", WalKey.of(wal));
@@ -190,7 +191,7 @@ public final class WalReclaim implements AutoCloseable {
 
     private CompletableFuture<Void> retireIfOld(WalState wal) {
         String fence = key(wal, wal.sealedEndSlot());
-        return backoff.<Optional<ObjectStat>>repeat(TRIES, () -> parts.store.stat(fence))
+        return retries.<Optional<ObjectStat>>repeat(TRIES, () -> parts.store.stat(fence))
                 .thenCompose(stat -> {
                     long ageMs = stat.map(found -> services.clock().wallMs() - found.modifiedAtMs())
                             .orElse(config.fenceRetentionMs());
@@ -207,10 +208,10 @@ public final class WalReclaim implements AutoCloseable {
     }
 
     private CompletableFuture<Void> retire(WalState wal) {
-        return backoff.repeat(TRIES, () -> parts.registry.retire(wal.brokerId(), wal.brokerEpoch()))
+        return retries.repeat(TRIES, () -> parts.registry.retire(wal.brokerId(), wal.brokerEpoch()))
                 .thenCompose(retired -> {
                     retiredWals.increment();
-                    return new SlotListing(parts.store, backoff).list(wal.brokerId(), wal.brokerEpoch(), 0);
+                    return new SlotListing(parts.store, retries).list(wal.brokerId(), wal.brokerEpoch(), 0);
                 })
                 .thenCompose(left -> delete(wal, List.copyOf(left.keySet())));
     }
@@ -230,7 +231,7 @@ public final class WalReclaim implements AutoCloseable {
             List<String> keys = slots.subList(from, Math.min(slots.size(), from + MAX_KEYS)).stream()
                     .map(slot -> key(wal, slot))
                     .toList();
-            done = done.thenCompose(former -> backoff.repeat(TRIES, () -> parts.store.delete(keys)))
+            done = done.thenCompose(former -> retries.repeat(TRIES, () -> parts.store.delete(keys)))
                     .thenAccept(outcome -> logFailures(wal, outcome));
         }
         return done;

@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
@@ -45,7 +46,7 @@ public final class WalSealer implements AutoCloseable {
     private final SlotFormat format;
     private final S3WalServices services;
     private final SerialTasks tasks;
-    private final Backoff backoff;
+    private final LaneRetries retries;
     private final Scheduler.Cancellable timer;
     private final Timer sealTime;
     private final Counter failedTries;
@@ -97,7 +98,7 @@ public final class WalSealer implements AutoCloseable {
         this.format = format;
         this.services = services;
         this.tasks = new SerialTasks(services.executor());
-        this.backoff = new Backoff(tasks, services.scheduler(), services.randomness());
+        this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
         this.sealTime = Timer.builder("freshet.wal.s3.takeover.seal")
                 .description("From the first sight of a fenced broker's open WAL to its seal by this process")
                 .register(services.meters());
@@ -180,7 +181,7 @@ public final class WalSealer implements AutoCloseable {
         LOG.info("Ending {}: its owner is fenced or gone", key);
         S3WalRecovery recovery =
                 new S3WalRecovery(config.brokerId(), READ_AHEAD_SLOTS, store, registry, format, services);
-        Backoff.start(() -> recovery.seal(wal))
+        RetryLoop.start(() -> recovery.seal(wal))
                 .whenComplete((done, error) -> tasks.execute(() -> ended(key, known, error)));
     }
 
@@ -195,7 +196,7 @@ public final class WalSealer implements AutoCloseable {
         known.failures++;
         failedTries.increment();
         FreshetException failure = FreshetException.of(error);
-        long pauseMs = failure.kind() == ErrorKind.CORRUPT ? DAMAGED_PAUSE_MS : backoff.delayMs(known.failures);
+        long pauseMs = failure.kind() == ErrorKind.CORRUPT ? DAMAGED_PAUSE_MS : retries.delayMs(known.failures);
         known.notBeforeNs = nowNs + TimeUnit.MILLISECONDS.toNanos(pauseMs);
         LOG.error(
                 "{} could not be ended, {} ms after its owner was seen dead; its partitions wait, it is tried again: {}",

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.runtime.Backoff;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.RetryLoop;
+import io.freshet.common.runtime.Scheduler;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Repeats what failed after a growing, random delay; the store's own retries come before and are not counted here. Holds no
+ * state. Results and repetitions run as tasks of the lane.
+ */
+final class LaneRetries {
+    private static final Backoff BACKOFF = new Backoff(100, 5_000);
+
+    private final SerialTasks tasks;
+    private final Scheduler scheduler;
+    private final Randomness randomness;
+
+    LaneRetries(SerialTasks tasks, Scheduler scheduler, Randomness randomness) {
+        this.tasks = tasks;
+        this.scheduler = scheduler;
+        this.randomness = randomness;
+    }
+
+    /** Runs {@code next} as a task after the delay that is due after {@code failures} (1 or more) failures. */
+    Scheduler.Cancellable later(int failures, Runnable next) {
+        return after(delayMs(failures), next);
+    }
+
+    /** A random delay that is due after {@code failures} (1 or more) failures. */
+    long delayMs(int failures) {
+        return BACKOFF.equalJitterMs(failures, randomness);
+    }
+
+    Scheduler.Cancellable after(long delayMs, Runnable next) {
+        return scheduler.schedule(delayMs, () -> tasks.execute(next));
+    }
+
+    /** The first success of {@code call}, or its last error after {@code maxTries}; only passing troubles are tried again. */
+    <T> CompletableFuture<T> repeat(int maxTries, Supplier<CompletableFuture<T>> call) {
+        return RetryLoop.run(call, tasks::execute, (error, failures, retry) -> {
+            if (!isPassing(error.kind()) || failures >= maxTries) {
+                throw error;
+            }
+            later(failures, retry);
+        });
+    }
+
+    static boolean isPassing(ErrorKind kind) {
+        return kind.isRetriable() || kind == ErrorKind.INDETERMINATE;
+    }
+}
