@@ -25,6 +25,8 @@
     <module>protocol</module>
     <module>console</module>
     <module>broker</module>
+    <module>features/cost</module>
+    <module>features/tables</module>
     <module>server</module>
     <module>table</module>
     <module>recovery</module>
@@ -130,6 +132,8 @@
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-cost</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-tables</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-recovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-cli</artifactId><version>${project.version}</version></dependency>

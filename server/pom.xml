@@ -12,6 +12,8 @@
   <name>Freshet: server</name>
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-cost</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-tables</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -19,7 +19,10 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -33,7 +36,7 @@ public final class ConsoleServer implements AutoCloseable {
     private static final int MAX_LINE_BYTES = 4096;
     private static final int MAX_HEADER_BYTES = 16 * 1024;
     private static final int MAX_CHUNK_BYTES = 8192;
-    private static final int MAX_BODY_BYTES = 1024;
+
     private static final long MAX_BODY_BYTES_TOGETHER = 32L << 20;
     private static final int MAX_CONNECTIONS = 256;
     private static final int IDLE_SECONDS = 30;
@@ -56,19 +59,13 @@ public final class ConsoleServer implements AutoCloseable {
      */
     public record Address(String host, int port, @Nullable WebTls tls) {}
 
-    private ConsoleServer(
-            Address where, HealthSource health, Supplier<String> metrics, StorageSource storage, WebGate gate) {
-        this.routes = new WebRoutes(gate);
+    private ConsoleServer(Address where, HealthSource health, WebRoutes routes) {
+        this.routes = routes;
+        new HealthPages(health).addTo(routes);
+        new UiFiles().addTo(routes);
         InetSocketAddress address = new InetSocketAddress(where.host, where.port);
         boolean isLoopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
-        Pages.Site site = new Pages.Site(
-                new HealthPages(health, metrics),
-                storage,
-                routes,
-                new UiFiles(),
-                new SiteCheck(isLoopback),
-                gate,
-                bodies);
+        Pages.Site site = new Pages.Site(new SiteCheck(isLoopback), bodies);
         ChannelFuture bound = new ServerBootstrap()
                 .group(eventLoop)
                 .channel(NioServerSocketChannel.class)
@@ -80,8 +77,8 @@ public final class ConsoleServer implements AutoCloseable {
             stopLoop();
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "HTTP cannot bind " + where.host + ":" + where.port + " ("
-                            + bound.cause().getMessage() + "); free the port, or choose another by http.listener",
+                    "Failed to bind the HTTP listener to " + where.host + ":" + where.port + " ("
+                            + bound.cause().getMessage() + "); free the port or change http.listener",
                     bound.cause());
         }
     }
@@ -92,13 +89,17 @@ public final class ConsoleServer implements AutoCloseable {
      * @param metrics gives the Prometheus text, as PrometheusMeterRegistry::scrape does; runs on the event loop
      */
     public static ConsoleServer start(String host, int port, HealthSource health, Supplier<String> metrics) {
-        return start(new Address(host, port, null), health, metrics, StorageSource.NONE, WebGate.OPEN);
+        WebRoutes routes = new WebRoutes();
+        routes.add(Route.open(
+                "/metrics",
+                request -> CompletableFuture.completedFuture(new WebReply(
+                        200, WebReply.PROMETHEUS, Map.of(), metrics.get().getBytes(StandardCharsets.UTF_8)))));
+        return start(new Address(host, port, null), health, routes);
     }
 
-    /** The same with the pages under {@link StorageSource#PREFIX}, and a gate that all requests pass. */
-    public static ConsoleServer start(
-            Address address, HealthSource health, Supplier<String> metrics, StorageSource storage, WebGate gate) {
-        return new ConsoleServer(address, health, metrics, storage, gate);
+    /** Serves {@code routes}, to which it adds the probes and the console's files. */
+    public static ConsoleServer start(Address address, HealthSource health, WebRoutes routes) {
+        return new ConsoleServer(address, health, routes);
     }
 
     /** Where other parts of the server add pages, also while it runs. */
@@ -147,7 +148,7 @@ public final class ConsoleServer implements AutoCloseable {
             }
             channel.pipeline()
                     .addLast(new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_CHUNK_BYTES))
-                    .addLast(new RequestReader(this::maxBodyBytes, bodies))
+                    .addLast(new RequestReader(routes, bodies))
                     .addLast(new Pages(site));
         }
 
@@ -157,12 +158,6 @@ public final class ConsoleServer implements AutoCloseable {
                     new SslHandler(tls.newEngine(client.getAddress(), client.getPort()), false, handshakes);
             handler.setHandshakeTimeoutMillis(tls.handshakeTimeoutMs());
             channel.pipeline().addLast(new PlainRequestNotice()).addLast(handler);
-        }
-
-        private int maxBodyBytes(String rawPath) {
-            return Math.max(
-                    MAX_BODY_BYTES,
-                    routes.find(rawPath).map(WebRoutes.Entry::maxBodyBytes).orElse(0));
         }
     }
 }

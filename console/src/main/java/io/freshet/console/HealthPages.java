@@ -1,25 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
 
-/** The pages for probes and for Prometheus. */
-record HealthPages(HealthSource health, Supplier<String> metrics) {
-    private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
-
-    Optional<WebReply> page(String path) {
-        return switch (path) {
-            case "/livez" -> Optional.of(live());
-            case "/readyz" -> Optional.of(ready());
-            case "/metrics" ->
-                Optional.of(
-                        new WebReply(200, PROMETHEUS, Map.of(), metrics.get().getBytes(StandardCharsets.UTF_8)));
-            default -> Optional.empty();
-        };
+/** The endpoints for liveness and readiness probes. */
+record HealthPages(HealthSource health) {
+    void addTo(WebRoutes routes) {
+        routes.add(Route.open("/livez", request -> CompletableFuture.completedFuture(live())));
+        routes.add(Route.open("/readyz", request -> CompletableFuture.completedFuture(ready())));
     }
 
     private WebReply live() {

@@ -6,8 +6,6 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +19,6 @@ final class Pages extends SimpleChannelInboundHandler<Incoming> {
     /** Requests that a client may send ahead while an answer is being made. */
     private static final int MAX_WAITING = 16;
 
-    private static final Set<String> READING = Set.of("GET", "HEAD");
-
     private final Site site;
     private final Deque<Incoming> waiting = new ArrayDeque<>();
     private boolean isAnswering;
@@ -32,14 +28,7 @@ final class Pages extends SimpleChannelInboundHandler<Incoming> {
     }
 
     /** What all connections share. */
-    record Site(
-            HealthPages health,
-            StorageSource storage,
-            WebRoutes routes,
-            UiFiles files,
-            SiteCheck check,
-            WebGate gate,
-            BodyBudget bodies) {}
+    record Site(SiteCheck check, BodyBudget bodies) {}
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, Incoming asked) {
@@ -80,73 +69,24 @@ final class Pages extends SimpleChannelInboundHandler<Incoming> {
         WebReply reply = made;
         if (reply == null) {
             LOG.error(
-                    "HTTP {} {} failed",
-                    asked.request().method(),
-                    asked.request().rawPath(),
-                    error);
-            reply = WebReply.text(500, "internal error; see the server's log");
+                    "HTTP {} {} failed", asked.request().method(), asked.route().template(), error);
+            reply = WebReply.text(500, "Internal error; see the server log");
         }
         ReplyWriter.send(ctx, asked, reply);
     }
 
     private CompletionStage<WebReply> reply(Incoming asked) {
-        if (asked.refusal() != null) {
-            return CompletableFuture.completedFuture(asked.refusal());
-        }
-        Optional<WebReply> refusal = strangerRefusal(asked);
+        Route route = asked.route();
+        Optional<WebReply> refusal =
+                route.options().acceptsAnyHost() ? Optional.empty() : site.check.refusal(asked.request());
         if (refusal.isPresent()) {
             return CompletableFuture.completedFuture(refusal.get());
         }
-        return site.gate
+        return route.gate()
                 .admit(asked.request())
                 .thenCompose(passage -> passage.refusal() != null
                         ? CompletableFuture.completedFuture(passage.refusal())
-                        : reply(asked, passage.request()));
-    }
-
-    private Optional<WebReply> strangerRefusal(Incoming asked) {
-        Optional<WebRoutes.Entry> route = site.routes.find(asked.request().rawPath());
-        return route.isPresent() && !route.get().isForPrograms()
-                ? site.check.refusal(asked.request())
-                : Optional.empty();
-    }
-
-    /** Of a request that is let in. */
-    private CompletionStage<WebReply> reply(Incoming asked, WebRequest request) {
-        Optional<WebRoutes.Entry> route = site.routes.find(request.rawPath());
-        if (route.isPresent()) {
-            return routed(route.get(), request);
-        }
-        String path = request.path();
-        boolean isStorage = path.equals(StorageSource.PREFIX)
-                || path.startsWith(StorageSource.PREFIX + "/")
-                || path.equals(StorageSource.BALANCE);
-        if (isStorage) {
-            return asked.isReading()
-                    ? site.storage
-                            .answer(path, request.parameters())
-                            .thenApply(reply -> WebReply.json(reply.status(), reply.json()))
-                    : CompletableFuture.completedFuture(notAllowed(READING));
-        }
-        WebReply page = site.health
-                .page(path)
-                .or(() -> site.files.page(request))
-                .map(found -> asked.isReading() ? found : notAllowed(READING))
-                .orElseGet(() -> WebReply.text(404, "not found; / lists what is here"));
-        return CompletableFuture.completedFuture(page);
-    }
-
-    private CompletionStage<WebReply> routed(WebRoutes.Entry route, WebRequest request) {
-        if (!route.methods().contains(request.method())) {
-            return CompletableFuture.completedFuture(notAllowed(route.methods()));
-        }
-        return route.route().answer(request);
-    }
-
-    private static WebReply notAllowed(Set<String> methods) {
-        String allowed = String.join(", ", new TreeSet<>(methods));
-        return WebReply.text(405, "only " + allowed.replace(", ", " and ") + " are allowed")
-                .with("Allow", allowed);
+                        : route.handler().answer(passage.request()));
     }
 
     @Override
@@ -158,7 +98,7 @@ final class Pages extends SimpleChannelInboundHandler<Incoming> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.debug("An HTTP connection broke", cause);
+        LOG.debug("HTTP connection failed", cause);
         ctx.close();
     }
 }

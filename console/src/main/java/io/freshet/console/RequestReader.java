@@ -22,28 +22,27 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the requests of one connection together. A body may be as long as its route says. What is refused is passed on as such, so that
- * answers keep their order, and ends the connection. Confined to the console's event loop.
+ * Parses the requests of one connection and matches each to its route, which limits the body. A rejected request is passed on like any
+ * other, so that responses keep their order, and ends the connection. Confined to the console's event loop.
  */
 final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     /** Time for a request from the end of the one before, or of the connection's beginning. Who sends a byte now and then holds no connection. */
     static final int LONGEST_SECONDS = 120;
 
-    private final ToIntFunction<String> maxBodyBytes;
+    private final WebRoutes routes;
     private final BodyBudget budget;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
-    private @Nullable HttpRequest head;
-    private int limit;
+    /** The request whose body is being read. */
+    private @Nullable Incoming head;
+
     private boolean isOver;
     private @Nullable Future<?> deadline;
 
-    /** @param maxBodyBytes by raw path */
-    RequestReader(ToIntFunction<String> maxBodyBytes, BodyBudget budget) {
-        this.maxBodyBytes = maxBodyBytes;
+    RequestReader(WebRoutes routes, BodyBudget budget) {
+        this.routes = routes;
         this.budget = budget;
     }
 
@@ -70,39 +69,45 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         if (part.decoderResult().isFailure()) {
-            refuse(ctx, WebReply.text(400, "bad request"));
+            reject(ctx, Incoming.unreadable(WebReply.text(400, "Malformed HTTP request")));
             return;
         }
         if (part instanceof HttpRequest request) {
             begin(ctx, request);
         }
-        if (part instanceof HttpContent content && !isOver) {
-            add(ctx, content.content());
+        if (part instanceof HttpContent content && head != null) {
+            add(ctx, head, content.content());
         }
-        if (part instanceof LastHttpContent && !isOver) {
-            end(ctx);
+        if (part instanceof LastHttpContent && head != null) {
+            end(ctx, head);
         }
     }
 
     private void begin(ChannelHandlerContext ctx, HttpRequest request) {
-        head = request;
-        limit = maxBodyBytes.applyAsInt(rawPath(request));
-        if (HttpUtil.getContentLength(request, 0L) > limit) {
-            refuseLength(ctx);
+        Incoming parsed;
+        try {
+            parsed = parse(ctx, request);
+        } catch (IllegalArgumentException e) {
+            reject(ctx, Incoming.unreadable(WebReply.text(400, "Malformed URL; check its percent-encoding")));
+            return;
+        }
+        head = parsed;
+        if (HttpUtil.getContentLength(request, 0L) > parsed.route().options().maxBodyBytes()) {
+            reject(ctx, tooLarge(parsed));
         } else if (HttpUtil.is100ContinueExpected(request)) {
             ctx.writeAndFlush(new DefaultFullHttpResponse(
                     HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
         }
     }
 
-    private void add(ChannelHandlerContext ctx, ByteBuf bytes) {
+    private void add(ChannelHandlerContext ctx, Incoming parsed, ByteBuf bytes) {
         int more = bytes.readableBytes();
-        if (body.size() + more > limit) {
-            refuseLength(ctx);
+        if (body.size() + more > parsed.route().options().maxBodyBytes()) {
+            reject(ctx, tooLarge(parsed));
         } else if (!budget.take(more)) {
-            refuse(
-                    ctx,
-                    WebReply.text(503, "too many long requests at once; retry").with("Retry-After", "1"));
+            WebReply busy = WebReply.text(503, "Too many large requests in flight; retry")
+                    .with("Retry-After", "1");
+            reject(ctx, Incoming.rejected(parsed.request(), busy));
         } else {
             byte[] copy = new byte[more];
             bytes.readBytes(copy);
@@ -110,30 +115,25 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private void end(ChannelHandlerContext ctx) {
-        HttpRequest whole = head;
-        if (whole != null) {
-            byte[] bytes = body.toByteArray();
-            head = null;
-            body.reset();
-            expectRequest(ctx);
-            ctx.fireChannelRead(
-                    new Incoming(request(ctx, whole, bytes), HttpUtil.isKeepAlive(whole), bytes.length, null));
-        }
+    private void end(ChannelHandlerContext ctx, Incoming parsed) {
+        WebRequest request = parsed.request().withBody(body.toByteArray());
+        head = null;
+        body.reset();
+        expectRequest(ctx);
+        ctx.fireChannelRead(new Incoming(request, parsed.route(), parsed.isKeptAlive()));
     }
 
-    private void refuseLength(ChannelHandlerContext ctx) {
-        refuse(ctx, WebReply.text(413, "the body is longer than the " + limit + " bytes that are taken here"));
+    private static Incoming tooLarge(Incoming parsed) {
+        int limit = parsed.route().options().maxBodyBytes();
+        return Incoming.rejected(
+                parsed.request(), WebReply.text(413, "The request body exceeds the limit of " + limit + " bytes"));
     }
 
-    private void refuse(ChannelHandlerContext ctx, WebReply answer) {
+    private void reject(ChannelHandlerContext ctx, Incoming rejected) {
         isOver = true;
+        head = null;
         dropBody();
-        HttpRequest refused = head;
-        WebRequest shown = refused == null
-                ? new WebRequest("GET", "/", Map.of(), Map.of(), new byte[0], Visitor.local())
-                : request(ctx, refused, new byte[0]);
-        ctx.fireChannelRead(new Incoming(shown, false, 0, answer));
+        ctx.fireChannelRead(rejected);
     }
 
     private void dropBody() {
@@ -148,17 +148,22 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
         ctx.fireChannelInactive();
     }
 
-    private static WebRequest request(ChannelHandlerContext ctx, HttpRequest head, byte[] body) {
+    /** The only place that reads the URL. */
+    private Incoming parse(ChannelHandlerContext ctx, HttpRequest request) {
+        QueryStringDecoder url = new QueryStringDecoder(request.uri());
+        String method = request.method().name();
+        RequestPath path = RequestPath.parse(url.rawPath());
+        WebRoutes.Match match = routes.match(method, path);
+        Map<String, String> parameters = new HashMap<>();
+        url.parameters().forEach((name, values) -> parameters.put(name, values.get(0)));
         Map<String, String> headers = new HashMap<>();
-        head.headers()
+        request.headers()
                 .forEach(header -> headers.putIfAbsent(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
-        return new WebRequest(
-                head.method().name(),
-                rawPath(head),
-                new QueryStringDecoder(head.uri()).parameters(),
-                headers,
-                body,
-                visitor(ctx));
+        return new Incoming(
+                new WebRequest(
+                        method, path.toString(), match.variables(), parameters, headers, new byte[0], visitor(ctx)),
+                match.route(),
+                HttpUtil.isKeepAlive(request));
     }
 
     private static Visitor visitor(ChannelHandlerContext ctx) {
@@ -167,10 +172,5 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
                 ? new Visitor(
                         from.getAddress(), tls == null ? null : tls.engine().getSession(), null)
                 : Visitor.local();
-    }
-
-    /** A proxy may send the whole URL. */
-    private static String rawPath(HttpRequest head) {
-        return new QueryStringDecoder(head.uri()).rawPath();
     }
 }

@@ -18,12 +18,12 @@ record SiteCheck(boolean isLoopback) {
         if (isLoopback && !isOfThisMachine(host)) {
             return Optional.of(WebReply.text(
                     403,
-                    "this server is for this machine only, and was called by the name " + host
-                            + "; open it as localhost, or let the proxy in front of it send Host: localhost"));
+                    "This server listens on the loopback interface only and rejects the host name " + host
+                            + "; open it as localhost, or configure the proxy to send Host: localhost"));
         }
-        boolean isReading = request.method().equals("GET") || request.method().equals("HEAD");
+        boolean isReading = Route.READ_METHODS.contains(request.method());
         if (!isReading && !isOwnPage(request, host)) {
-            return Optional.of(WebReply.text(403, "other web sites may change nothing here"));
+            return Optional.of(WebReply.text(403, "Cross-origin requests cannot modify data"));
         }
         return Optional.empty();
     }

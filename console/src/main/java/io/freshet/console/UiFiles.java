@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +37,16 @@ final class UiFiles {
 
     private final Map<String, WebReply> files = new HashMap<>();
 
+    void addTo(WebRoutes routes) {
+        WebRoute files = request ->
+                CompletableFuture.completedFuture(page(request).orElseGet(() -> WebReply.text(404, "Not found")));
+        routes.add(Route.open("/", files));
+        routes.add(Route.open("/ui/*", files));
+    }
+
     /** The file at {@code path}; {@code /} is the page itself. */
     Optional<WebReply> page(WebRequest request) {
-        String path = request.rawPath().equals("/") ? INDEX : request.rawPath();
+        String path = request.path().equals("/") ? INDEX : request.path();
         WebReply file = files.get(path);
         if (file == null) {
             file = read(path);

@@ -14,6 +14,7 @@ import java.util.Map;
 public record WebReply(int status, String type, Map<String, String> headers, byte[] body) {
     public static final String JSON = "application/json; charset=utf-8";
     public static final String TEXT = "text/plain; charset=utf-8";
+    public static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
     public WebReply {
         headers = Map.copyOf(headers);

@@ -1,60 +1,57 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.security.Principal;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * One HTTP request, its body read whole.
+ * One parsed HTTP request with its complete body.
  *
- * @param method in capital letters, one of those that its route was added with
- * @param rawPath as it was sent, without the query: {@code %2F} within a name is still told from a slash
- * @param parameters of the query, decoded
- * @param headers by their names in small letters; of a header that was sent twice, the first
- * @param body empty if there is none; the receiver may keep it
- * @param visitor who sent it
+ * @param method in upper case
+ * @param path decoded, for messages and logs; decisions use the route and its variables
+ * @param variables of the route's path template, decoded
+ * @param parameters of the query, decoded; the first value of a repeated parameter
+ * @param headers by lower-case name; the first value of a repeated header
+ * @param body empty if there is none; the handler may keep it
+ * @param visitor the sender
  */
 public record WebRequest(
         String method,
-        String rawPath,
-        Map<String, List<String>> parameters,
+        String path,
+        Map<String, String> variables,
+        Map<String, String> parameters,
         Map<String, String> headers,
         byte[] body,
         Visitor visitor) {
 
-    /** The same, sent by somebody whose name is known now. */
+    /** The same request, authenticated as {@code user}. */
     public WebRequest from(Principal user) {
-        return new WebRequest(
-                method, rawPath, parameters, headers, body, new Visitor(visitor.address(), visitor.tls(), user));
+        Visitor authenticated = new Visitor(visitor.address(), visitor.tls(), user);
+        return new WebRequest(method, path, variables, parameters, headers, body, authenticated);
     }
 
-    /** The path, decoded. */
-    public String path() {
-        return decode(rawPath);
+    WebRequest withBody(byte[] bytes) {
+        return new WebRequest(method, path, variables, parameters, headers, bytes, visitor);
     }
 
-    /** The decoded parts between the slashes that follow {@code prefix}; a part may hold slashes itself. */
-    public List<String> namesBelow(String prefix) {
-        String rest = rawPath.substring(Math.min(rawPath.length(), prefix.length()));
-        String trimmed = rest.startsWith("/") ? rest.substring(1) : rest;
-        return trimmed.isEmpty()
-                ? List.of()
-                : List.of(trimmed.split("/", -1)).stream()
-                        .map(WebRequest::decode)
-                        .toList();
+    /** @throws IllegalArgumentException if the route's template has no such variable */
+    public String variable(String name) {
+        String value = variables.get(name);
+        if (value == null) {
+            throw new IllegalArgumentException("The route of " + path + " has no variable {" + name + "}");
+        }
+        return value;
     }
 
-    /** The first value of a parameter. */
+    /** A query parameter. */
     public Optional<String> parameter(String name) {
-        return parameters.getOrDefault(name, List.of()).stream().findFirst();
+        return Optional.ofNullable(parameters.get(name));
     }
 
-    /** A header, whatever the case of its name. */
+    /** A header; the name is case-insensitive. */
     public Optional<String> header(String name) {
         return Optional.ofNullable(headers.get(name.toLowerCase(Locale.ROOT)));
     }
@@ -62,10 +59,5 @@ public record WebRequest(
     /** The body as UTF-8. */
     public String text() {
         return new String(body, StandardCharsets.UTF_8);
-    }
-
-    /** A plus sign in a path is one. */
-    private static String decode(String raw) {
-        return URLDecoder.decode(raw.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 }

@@ -2,82 +2,77 @@
 package io.freshet.console;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Where other parts of the server hang in pages of their own. Routes may be added while the server runs; the longest prefix wins.
- * Safe for use by many threads.
+ * The router of the HTTP listener. Each request is matched once; its body limit, its authorization and its handler all come from that one
+ * match. The most specific template wins. Routes may be added while the server runs. Thread-safe.
  */
 public final class WebRoutes {
-    /** No route takes longer bodies. */
-    public static final int MAX_BODY_BYTES = 4 << 20;
-
-    private static final Set<String> READING = Set.of("GET", "HEAD");
-
-    private final WebGate gate;
+    private final Route unmatched;
     private volatile List<Entry> entries = List.of();
 
-    WebRoutes(WebGate gate) {
-        this.gate = gate;
+    private record Entry(PathTemplate template, Route route) {}
+
+    /** The route of a request, and the values of its path variables. */
+    record Match(Route route, Map<String, String> variables) {}
+
+    /** A router that responds to unknown paths with 404. */
+    public WebRoutes() {
+        this(WebGate.OPEN, request -> CompletableFuture.completedFuture(WebReply.text(404, "Not found")));
     }
 
-    /**
-     * @param methods in capital letters; others are answered with 405
-     * @param isForPrograms whether callers may name this server as they like
-     */
-    record Entry(String prefix, Set<String> methods, int maxBodyBytes, boolean isForPrograms, WebRoute route) {
-        boolean covers(String rawPath) {
-            return rawPath.startsWith(prefix)
-                    && (rawPath.length() == prefix.length()
-                            || prefix.endsWith("/")
-                            || rawPath.charAt(prefix.length()) == '/');
+    /** A router that passes requests for unknown paths through {@code gate} to {@code handler}. */
+    public WebRoutes(WebGate gate, WebRoute handler) {
+        this.unmatched = new Route(Set.of(), "/*", gate, Route.Options.DEFAULT, handler);
+    }
+
+    /** @throws IllegalArgumentException if the template is invalid, or another route serves the same requests */
+    public synchronized void add(Route route) {
+        PathTemplate template = PathTemplate.of(route.template());
+        for (Entry entry : entries) {
+            if (entry.template.isEquivalentTo(template)
+                    && !Collections.disjoint(entry.route.methods(), route.methods())) {
+                throw new IllegalArgumentException(
+                        "A route for " + entry.route.methods() + " " + route.template() + " already exists");
+            }
         }
-    }
-
-    /** Serves GET and HEAD at {@code prefix} and below it. */
-    public void add(String prefix, WebRoute route) {
-        add(prefix, READING, 0, route);
-    }
-
-    /** The same for probes and scrapers, which reach this server by names that it does not know: {@link SiteCheck} is not asked. */
-    public void addForPrograms(String prefix, WebRoute route) {
-        add(new Entry(prefix, READING, 0, true, route));
-    }
-
-    /**
-     * Serves {@code methods} at {@code prefix} and below it. Whoever adds a method that changes something is responsible for who may
-     * call it; the console itself only keeps other web sites out.
-     *
-     * @param prefix such as {@code /iceberg}, as it stands in a URL
-     * @param methods in capital letters
-     * @param maxBodyBytes longer bodies are answered with 413
-     * @throws IllegalArgumentException for a prefix that is taken or that the gate does not know, or a limit above
-     *     {@link #MAX_BODY_BYTES}
-     */
-    public void add(String prefix, Set<String> methods, int maxBodyBytes, WebRoute route) {
-        add(new Entry(prefix, Set.copyOf(methods), maxBodyBytes, false, route));
-    }
-
-    private synchronized void add(Entry added) {
-        if (!added.prefix.startsWith("/") || added.maxBodyBytes > MAX_BODY_BYTES) {
-            throw new IllegalArgumentException("A route needs a path from / on and bodies of at most " + MAX_BODY_BYTES
-                    + " bytes, not " + added.prefix + " and " + added.maxBodyBytes);
-        }
-        if (entries.stream().anyMatch(entry -> entry.prefix.equals(added.prefix))) {
-            throw new IllegalArgumentException("Something is served at " + added.prefix + " already");
-        }
-        gate.requireKnown(added.prefix);
         List<Entry> changed = new ArrayList<>(entries);
-        changed.add(added);
-        changed.sort(
-                Comparator.comparingInt((Entry entry) -> entry.prefix.length()).reversed());
+        changed.add(new Entry(template, route));
+        changed.sort(Comparator.comparing(Entry::template, PathTemplate::compareSpecificity));
         entries = List.copyOf(changed);
     }
 
-    Optional<Entry> find(String rawPath) {
-        return entries.stream().filter(entry -> entry.covers(rawPath)).findFirst();
+    /** All routes that have been added. */
+    public List<Route> all() {
+        return entries.stream().map(Entry::route).toList();
+    }
+
+    Match match(String method, RequestPath path) {
+        Set<String> allowed = new TreeSet<>();
+        for (Entry entry : entries) {
+            Optional<Map<String, String>> variables = entry.template.match(path.segments());
+            if (variables.isPresent()) {
+                if (entry.route.methods().contains(method)) {
+                    return new Match(entry.route, variables.get());
+                }
+                allowed.addAll(entry.route.methods());
+            }
+        }
+        return new Match(allowed.isEmpty() ? unmatched : methodNotAllowed(allowed), Map.of());
+    }
+
+    private static Route methodNotAllowed(Set<String> methods) {
+        String allowed = String.join(", ", methods);
+        WebReply reply =
+                WebReply.text(405, "Method not allowed; use " + allowed).with("Allow", allowed);
+        return Route.open("/*", request -> CompletableFuture.completedFuture(reply));
     }
 }

@@ -15,7 +15,7 @@ class RequestReaderTest {
     private static final int STEP_SECONDS = RequestReader.LONGEST_SECONDS / 4;
 
     private final EmbeddedChannel channel =
-            new EmbeddedChannel(new HttpServerCodec(), new RequestReader(path -> 100, new BodyBudget(1000)));
+            new EmbeddedChannel(new HttpServerCodec(), new RequestReader(new WebRoutes(), new BodyBudget(1000)));
 
     @AfterEach
     void close() {

@@ -13,10 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class StoragePagesTest {
-    private final CompletableFuture<StorageSource.Reply> slow = new CompletableFuture<>();
+    private final CompletableFuture<WebReply> slow = new CompletableFuture<>();
     private final CompletableFuture<Void> asked = new CompletableFuture<>();
     private final HealthSource health = new HealthSource() {
         @Override
@@ -29,21 +30,25 @@ class StoragePagesTest {
             return true;
         }
     };
-    private final ConsoleServer server = ConsoleServer.start(
-            new ConsoleServer.Address("127.0.0.1", 0, null),
-            health,
-            () -> "",
-            (path, parameters) -> {
-                if (path.endsWith("/slow")) {
-                    asked.complete(null);
-                    return slow;
-                }
-                return path.endsWith("/broken")
-                        ? CompletableFuture.failedFuture(new IllegalStateException("no"))
-                        : CompletableFuture.completedFuture(
-                                new StorageSource.Reply(200, "\"" + path + " " + parameters + "\""));
-            },
-            WebGate.OPEN);
+    private final ConsoleServer server =
+            ConsoleServer.start(new ConsoleServer.Address("127.0.0.1", 0, null), health, new WebRoutes());
+
+    @BeforeEach
+    void addRoutes() {
+        server.routes().add(Route.open("/api/storage/slow", request -> {
+            asked.complete(null);
+            return slow;
+        }));
+        server.routes()
+                .add(Route.open(
+                        "/api/storage/broken",
+                        request -> CompletableFuture.failedFuture(new IllegalStateException("no"))));
+        server.routes()
+                .add(Route.open(
+                        "/api/storage/*",
+                        request -> CompletableFuture.completedFuture(
+                                WebReply.json(200, "\"" + request.path() + " " + request.parameters() + "\""))));
+    }
 
     @AfterEach
     void stop() {
@@ -65,7 +70,7 @@ class StoragePagesTest {
         HttpResponse<String> response = send("GET", "/api/storage/streams?after=7");
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.headers().firstValue("content-type")).hasValue("application/json; charset=utf-8");
-        assertThat(response.body()).isEqualTo("\"/api/storage/streams {after=[7]}\"");
+        assertThat(response.body()).isEqualTo("\"/api/storage/streams {after=7}\"");
         assertThat(send("POST", "/api/storage/streams").statusCode()).isEqualTo(405);
         assertThat(send("GET", "/api/storage/broken").statusCode()).isEqualTo(500);
     }
@@ -78,7 +83,7 @@ class StoragePagesTest {
                     + "GET /livez HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(requests.getBytes(StandardCharsets.US_ASCII));
             asked.join();
-            slow.complete(new StorageSource.Reply(200, "\"late\""));
+            slow.complete(WebReply.json(200, "\"late\""));
             String answers = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
             assertThat(answers.indexOf("late")).isPositive().isLessThan(answers.indexOf("ok\n"));
         }

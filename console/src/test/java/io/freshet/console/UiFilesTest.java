@@ -30,7 +30,7 @@ class UiFilesTest {
     }
 
     private WebReply get(String path) {
-        return files.page(new WebRequest("GET", path, Map.of(), Map.of(), new byte[0], Visitor.local()))
+        return files.page(new WebRequest("GET", path, Map.of(), Map.of(), Map.of(), new byte[0], Visitor.local()))
                 .orElseThrow(() -> new AssertionError(path + " is not served"));
     }
 

@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,16 +33,27 @@ class WebRoutesTest {
 
     @BeforeEach
     void addEcho() {
+        addEcho("/echo");
+        addEcho("/echo/{first}/{second}");
+    }
+
+    private void addEcho(String template) {
         server.routes()
-                .add(
-                        "/echo",
+                .add(new Route(
                         Set.of("GET", "POST", "DELETE"),
-                        2_000_000,
+                        template,
+                        WebGate.OPEN,
+                        new Route.Options(2_000_000, false),
                         request -> CompletableFuture.completedFuture(WebReply.text(
                                         200,
-                                        request.method() + " " + request.namesBelow("/echo") + " "
+                                        request.method() + " " + new TreeMap<>(request.variables()).values() + " "
                                                 + request.parameters() + " " + request.body().length)
-                                .with("X-Kind", request.header("X-KIND").orElse("none"))));
+                                .with("X-Kind", request.header("X-KIND").orElse("none")))));
+    }
+
+    private void addNamed(String template) {
+        server.routes()
+                .add(Route.open(template, request -> CompletableFuture.completedFuture(WebReply.text(200, template))));
     }
 
     @AfterEach
@@ -66,7 +78,7 @@ class WebRoutesTest {
                         "Host: localhost\r\nx-kind: test\r\nContent-Length: " + body.length() + "\r\n", body))
                 .startsWith("HTTP/1.1 200")
                 .containsIgnoringCase("x-kind: test")
-                .endsWith("POST [a/b, c d+e] {q=[1&2]} 1500000\n");
+                .endsWith("POST [a/b, c d+e] {q=1&2} 1500000\n");
         assertThat(answer("DELETE /echo", "Host: localhost\r\n", "")).endsWith("DELETE [] {} 0\n");
     }
 
@@ -129,7 +141,53 @@ class WebRoutesTest {
 
     @Test
     void aPrefixIsServedOnce() {
-        assertThatThrownBy(() -> server.routes().add("/echo", request -> new CompletableFuture<>()))
-                .hasMessageContaining("/echo");
+        assertThatThrownBy(() -> addNamed("/echo")).hasMessageContaining("/echo");
+        assertThatThrownBy(() -> addNamed("/echo/{a}/{b}")).hasMessageContaining("already exists");
+    }
+
+    @Test
+    void invalidTemplatesAreRejected() {
+        for (String template : List.of("a", "/a//b", "/a/*/b")) {
+            assertThatThrownBy(() -> addNamed(template))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining(template);
+        }
+    }
+
+    @Test
+    void theMostSpecificTemplateWinsInAnyOrderOfRegistration() throws Exception {
+        List.of("/t/*", "/t/{name}", "/t/{name}/metrics", "/t/metrics", "/t").forEach(this::addNamed);
+
+        assertThat(answer("GET /t", "", "")).endsWith("\n/t\n");
+        assertThat(answer("GET /t/", "", "")).endsWith("\n/t\n");
+        assertThat(answer("GET /t/metrics", "", "")).endsWith("\n/t/metrics\n");
+        assertThat(answer("GET /t/%6detrics", "", "")).endsWith("\n/t/metrics\n");
+        assertThat(answer("GET /t/a%2Fmetrics", "", "")).endsWith("\n/t/{name}\n");
+        assertThat(answer("GET /t/a/metrics", "", "")).endsWith("\n/t/{name}/metrics\n");
+        assertThat(answer("GET /t//metrics", "", "")).endsWith("\n/t/*\n");
+        assertThat(answer("GET /t/a/b/c", "", "")).endsWith("\n/t/*\n");
+    }
+
+    @Test
+    void theGateOfTheMatchedRouteDecidesForEverySpellingOfItsPath() throws Exception {
+        WebGate closed = request -> CompletableFuture.completedFuture(
+                new WebGate.Passage(request, WebReply.text(403, "denied " + request.variable("name"))));
+        server.routes().add(new Route(Route.READ_METHODS, "/secret/{name}", closed, Route.Options.DEFAULT, request -> {
+            throw new AssertionError("The handler of a rejected request was called");
+        }));
+
+        for (String path : List.of("/secret/a", "/%73ecret/a", "/secret/%61", "/secret/a/")) {
+            assertThat(answer("GET " + path, "", ""))
+                    .as(path)
+                    .startsWith("HTTP/1.1 403")
+                    .endsWith("denied a\n");
+        }
+    }
+
+    @Test
+    void aMalformedUrlIsABadRequest() throws Exception {
+        for (String url : List.of("/echo/%zz/b", "/echo/a/%", "/echo?q=%zz", "*")) {
+            assertThat(answer("GET " + url, "", "")).as(url).startsWith("HTTP/1.1 400");
+        }
     }
 }

@@ -8,8 +8,10 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaCall;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -18,8 +20,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.freshet.broker.feature.Feature;
+import io.freshet.console.Route;
+import io.freshet.console.WebRoutes;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.DynamicTest;
@@ -28,29 +32,6 @@ import org.junit.jupiter.api.TestFactory;
 
 /** The rules of docs/design/overview.md as checks. Each failure says why the rule is there. */
 class ArchitectureTest {
-    /** Module to the modules that it may import. */
-    private static final Map<String, Set<String>> ARROWS = Map.of(
-            "common", Set.of(),
-            "objectstore", Set.of("common"),
-            "wal", Set.of("common", "objectstore"),
-            "storage", Set.of("common", "objectstore", "wal"),
-            "metadata", Set.of("common"),
-            "protocol", Set.of("common"),
-            "console", Set.of("common"),
-            "broker", Set.of("common", "objectstore", "wal", "storage", "metadata", "protocol", "console"),
-            "table", Set.of("common", "objectstore"),
-            "cli",
-                    Set.of(
-                            "common",
-                            "objectstore",
-                            "wal",
-                            "storage",
-                            "metadata",
-                            "protocol",
-                            "console",
-                            "broker",
-                            "table"));
-
     private static final JavaClasses PRODUCT = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("/io/freshet/tests/"))
@@ -79,30 +60,60 @@ class ArchitectureTest {
             "java.util.concurrent.CompletableFuture.join",
             "java.util.concurrent.Future.get",
             "java.util.concurrent.CountDownLatch.await",
-            "java.lang.Thread.join");
+            "java.lang.Thread.join",
+            "io.freshet.common.runtime.Waiting.on",
+            "io.freshet.common.runtime.Waiting.onTries",
+            "io.freshet.common.runtime.Waiting.forAMoment");
 
     @TestFactory
     List<DynamicTest> modulesImportOnlyWhatTheGraphAllows() {
-        return new TreeSet<>(ARROWS.keySet())
-                .stream()
-                        .map(module -> DynamicTest.dynamicTest(module, () -> {
-                            String[] others = ARROWS.keySet().stream()
-                                    .filter(other -> !other.equals(module))
-                                    .filter(other -> !ARROWS.get(module).contains(other))
-                                    .map(other -> "io.freshet." + other + "..")
-                                    .toArray(String[]::new);
-                            if (others.length > 0) {
-                                noClasses()
-                                        .that()
-                                        .resideInAPackage("io.freshet." + module + "..")
-                                        .should()
-                                        .dependOnClassesThat()
-                                        .resideInAnyPackage(others)
-                                        .because("the module graph keeps storage, quorum and network replaceable")
-                                        .check(PRODUCT);
-                            }
-                        }))
-                        .toList();
+        return ModuleGraph.modules().stream()
+                .map(module -> DynamicTest.dynamicTest(
+                        module,
+                        () -> noClasses()
+                                .that(ModuleGraph.isIn(module))
+                                .should()
+                                .dependOnClassesThat(ModuleGraph.isForbiddenFor(module))
+                                .because("the module graph keeps storage, quorum, network and each feature replaceable")
+                                .check(PRODUCT)))
+                .toList();
+    }
+
+    @Test
+    void everyClassIsInAModuleOfTheGraph() {
+        assertThat(PRODUCT.stream().map(ModuleGraph::moduleOf).distinct())
+                .containsExactlyInAnyOrderElementsOf(ModuleGraph.modules());
+    }
+
+    @TestFactory
+    List<DynamicTest> aFeatureIsOneModuleThatOneListNames() {
+        return ModuleGraph.features().stream()
+                .map(module -> DynamicTest.dynamicTest(module, () -> {
+                    List<JavaClass> entries = PRODUCT.that(ModuleGraph.isIn(module)).stream()
+                            .filter(type -> type.isAssignableTo(Feature.class))
+                            .toList();
+                    assertThat(entries).as("implementations of Feature").hasSize(1);
+                    assertThat(PRODUCT.that(ModuleGraph.isIn("server")).stream()
+                                    .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                                    .filter(use -> ModuleGraph.isIn(module).test(use.getTargetClass()))
+                                    .map(use -> use.getOriginClass().getSimpleName() + " -> "
+                                            + use.getTargetClass().getName())
+                                    .distinct())
+                            .as("the server refers to a feature only in the list in Features")
+                            .containsExactly("Features -> " + entries.get(0).getName());
+                }))
+                .toList();
+    }
+
+    @Test
+    void everyRouteOfTheServerDeclaresItsPermission() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.freshet.console..", "io.freshet.broker.http..")
+                .should()
+                .callMethod(WebRoutes.class, "add", Route.class)
+                .because("HttpRoutes takes a Permission with each route, and the router below it does not")
+                .check(PRODUCT);
     }
 
     @Test
@@ -163,7 +174,12 @@ class ArchitectureTest {
                         "io.freshet.common.runtime..",
                         "io.freshet.cli..",
                         "io.freshet.broker.server..",
+                        "io.freshet.recovery..",
                         "io.freshet.table..") // Iceberg blocks, so that module has threads of its own
+                .and()
+                .doNotHaveSimpleName("QuorumCatalogStore") // these two are called on those threads
+                .and()
+                .doNotHaveSimpleName("LazyTableService")
                 .should(callOneOf(BLOCKING_CALLS, Set.of("close")))
                 .because("a blocked event loop or metadata thread stops every client; compose futures instead")
                 .check(PRODUCT);
@@ -220,7 +236,7 @@ class ArchitectureTest {
                         "org.apache.kafka.storage..",
                         "org.apache.kafka.coordinator..",
                         "org.apache.kafka.controller.."))
-                .because("Kafka's internals change between releases: one place to mend")
+                .because("Kafka's internals change between releases: one place to fix")
                 .check(PRODUCT);
     }
 
@@ -273,11 +289,10 @@ class ArchitectureTest {
     }
 
     /** @param exempt names of methods in which the calls are allowed */
-    private static ArchCondition<com.tngtech.archunit.core.domain.JavaClass> callOneOf(
-            Set<String> calls, Set<String> exempt) {
+    private static ArchCondition<JavaClass> callOneOf(Set<String> calls, Set<String> exempt) {
         return new ArchCondition<>("call one of " + new TreeSet<>(calls)) {
             @Override
-            public void check(com.tngtech.archunit.core.domain.JavaClass type, ConditionEvents events) {
+            public void check(JavaClass type, ConditionEvents events) {
                 type.getCodeUnits().stream()
                         .filter(unit -> !exempt.contains(unit.getName()))
                         .flatMap(unit -> unit.getCallsFromSelf().stream())

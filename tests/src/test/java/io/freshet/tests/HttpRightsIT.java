@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.broker.http.RouteNeeds;
 import io.freshet.table.store.ClientFiles;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
@@ -36,6 +34,7 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,39 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Logging in at the HTTP listener as a Kafka user, and what that user's ACLs mean there. */
 @Timeout(180)
 class HttpRightsIT {
-    /** Of whom each route is asked, in this order: nobody, a user without rights, one with some, and a super user. */
-    private static final List<String> VISITORS = List.of("", "eve", "alice", "admin");
-
-    private static final List<Integer> OPEN = List.of(200, 200, 200, 200);
-    private static final List<Integer> WITH_LOGIN = List.of(401, 200, 200, 200);
-    private static final List<Integer> WITH_RIGHT = List.of(401, 403, 200, 200);
-
-    /** A page of each route, and what it answers. */
-    private record Row(String page, List<Integer> statuses) {}
-
-    /** By the routes of {@link RouteNeeds}. */
-    private static final Map<String, Row> ROWS = Map.ofEntries(
-            Map.entry("/", new Row("/", OPEN)),
-            Map.entry("/ui", new Row("/ui/app.js", OPEN)),
-            Map.entry("/livez", new Row("/livez", OPEN)),
-            Map.entry("/readyz", new Row("/readyz", OPEN)),
-            Map.entry("/metrics", new Row("/metrics/partitions", OPEN)),
-            Map.entry("/api/login", new Row("/api/login", OPEN)),
-            Map.entry("/api/topics", new Row("/api/topics", WITH_LOGIN)),
-            Map.entry("/api/groups", new Row("/api/groups", WITH_LOGIN)),
-            Map.entry("/api/tables", new Row("/api/tables", WITH_LOGIN)),
-            Map.entry("/iceberg", new Row("/iceberg/v1/config", WITH_LOGIN)),
-            Map.entry("/api/cluster", new Row("/api/cluster", WITH_RIGHT)),
-            Map.entry("/api/storage", new Row("/api/storage/wals", WITH_RIGHT)),
-            Map.entry("/api/storage/brokers", new Row("/api/storage/brokers", WITH_RIGHT)),
-            Map.entry("/api/storage/topics", new Row("/api/storage/topics/orders", WITH_RIGHT)),
-            Map.entry("/api/balance", new Row("/api/balance", WITH_RIGHT)),
-            Map.entry("/api/cost", new Row("/api/cost", WITH_RIGHT)),
-            Map.entry("/api/what-if", new Row("/api/what-if", WITH_RIGHT)),
-            Map.entry("/api/events", new Row("/api/events", WITH_RIGHT)),
-            Map.entry("/api/clients", new Row("/api/clients", WITH_RIGHT)),
-            Map.entry("/api/access", new Row("/api/access", WITH_RIGHT)));
-
     @TempDir
     static Path folder;
 
@@ -136,17 +102,35 @@ class HttpRightsIT {
 
     @Test
     void eachRouteAsksForWhatItsRowSays() throws Exception {
-        assertThat(ROWS.keySet())
-                .as("each route has a row here, too")
-                .containsExactlyInAnyOrderElementsOf(RouteNeeds.routes());
-        for (Map.Entry<String, Row> row : new TreeMap<>(ROWS).entrySet()) {
-            for (int i = 0; i < VISITORS.size(); i++) {
-                HttpResponse<String> answer =
-                        as(VISITORS.get(i)).get(row.getValue().page());
-                assertThat(answer.statusCode())
-                        .as("%s as '%s': %s", row.getValue().page(), VISITORS.get(i), answer.body())
-                        .isEqualTo(row.getValue().statuses().get(i));
+        assertThat(HttpRouteRows.ALL.stream()
+                        .flatMap(row -> row.methods().stream().map(method -> method + " " + row.template())))
+                .as("each route and method needs a row in HttpRouteRows")
+                .containsExactlyInAnyOrderElementsOf(server.httpRoutes().stream()
+                        .flatMap(route -> route.methods().stream().map(method -> method + " " + route.template()))
+                        .toList());
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> page("admin", "/api/groups").contains("billing"));
+        SoftAssertions softly = new SoftAssertions();
+        for (HttpRouteRows.Row row : HttpRouteRows.ALL) {
+            for (String method : row.methods()) {
+                for (int i = 0; i < HttpRouteRows.CALLERS.size(); i++) {
+                    String caller = HttpRouteRows.CALLERS.get(i);
+                    HttpResponse<String> response = as(caller).send(method, row.path(), row.body());
+                    softly.assertThat(response.statusCode())
+                            .as("%s %s as '%s': %s", method, row.path(), caller, response.body())
+                            .isEqualTo(row.statuses().get(i));
+                }
             }
+        }
+        softly.assertAll();
+    }
+
+    @Test
+    void anUnknownPathIsNotFoundAfterAuthentication() throws Exception {
+        for (String path : List.of("/metrics/other", "/api/cost/more", "/api/nothing", "/api%2Fstorage/wals")) {
+            assertThat(as("").get(path).statusCode()).as(path).isEqualTo(401);
+            assertThat(as("eve").get(path).statusCode()).as(path).isEqualTo(404);
+            assertThat(as("admin").get(path).statusCode()).as(path).isEqualTo(404);
         }
     }
 
@@ -169,7 +153,7 @@ class HttpRightsIT {
         for (String topic : List.of("wages", "absent")) {
             HttpResponse<String> refused = as("alice").get("/api/topics/" + topic + "/records");
             assertThat(refused.statusCode()).as("whether it exists is not told").isEqualTo(403);
-            assertThat(refused.body()).contains("User:alice has not the right to READ on the topic " + topic);
+            assertThat(refused.body()).contains("User:alice lacks the READ permission on the topic " + topic);
             assertThat(as("alice").get("/api/storage/topics/" + topic).statusCode())
                     .isEqualTo(403);
         }
@@ -183,7 +167,7 @@ class HttpRightsIT {
         assertThat(as("").send("POST", path, record).statusCode()).isEqualTo(401);
         HttpResponse<String> refused = as("alice").send("POST", path, record);
         assertThat(refused.statusCode()).isEqualTo(403);
-        assertThat(refused.body()).contains("has not the right to WRITE on the topic letters");
+        assertThat(refused.body()).contains("lacks the WRITE permission on the topic letters");
         assertThat(as("admin").send("POST", path, record).body()).isEqualTo("{\"partition\":0,\"offset\":0}");
         assertThat(page("admin", path)).contains("\"text\":\"/wE=\",\"isText\":false");
         assertThat(as("admin")
@@ -199,8 +183,7 @@ class HttpRightsIT {
 
     @Test
     void anotherWayOfWritingAPathHelpsNobody() throws Exception {
-        for (String path : List.of(
-                "/api%2Fstorage/wals", "/%61pi/storage/wals", "/api/storage/%74opics/wages", "/api/%73torage")) {
+        for (String path : List.of("/%61pi/storage/wals", "/api/storage/%74opics/wages", "/api/%73torage")) {
             assertThat(as("").get(path).statusCode()).as(path).isEqualTo(401);
             assertThat(as("eve").get(path).statusCode()).as(path).isEqualTo(403);
         }
@@ -275,7 +258,7 @@ class HttpRightsIT {
                 RESTCatalog some = catalog("alice")) {
             assertThatThrownBy(() -> some.createNamespace(Namespace.of("shop")))
                     .isInstanceOf(ForbiddenException.class)
-                    .hasMessageContaining("has not the right to CREATE on the cluster");
+                    .hasMessageContaining("lacks the CREATE permission on the cluster");
             all.createNamespace(Namespace.of("shop"));
             all.createTable(other, schema);
             Table made = some.createTable(own, schema);

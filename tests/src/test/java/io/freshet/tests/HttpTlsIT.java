@@ -9,6 +9,8 @@ import io.freshet.broker.api.Rights;
 import io.freshet.broker.authentication.HttpTls;
 import io.freshet.broker.authentication.PasswordLogins;
 import io.freshet.broker.http.HttpGate;
+import io.freshet.broker.http.HttpRoutes;
+import io.freshet.broker.http.Permission;
 import io.freshet.cli.http.HttpLogin;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -16,7 +18,6 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Threads;
 import io.freshet.console.ConsoleServer;
 import io.freshet.console.HealthSource;
-import io.freshet.console.StorageSource;
 import io.freshet.console.WebReply;
 import io.freshet.console.WebTls;
 import java.io.IOException;
@@ -123,13 +124,13 @@ class HttpTlsIT {
                 io.freshet.broker.http.HttpLogin.AUTO,
                 new HttpGate.Parts(1, Clock.system(), scheduler, Randomness.secure(), tls));
         gate.serve(PasswordLogins.none(), Rights.ALL);
-        server = ConsoleServer.start(
-                new ConsoleServer.Address("127.0.0.1", 0, engines), HEALTHY, () -> "", StorageSource.NONE, gate);
-        server.routes()
-                .add(
-                        "/api/topics",
-                        request -> CompletableFuture.completedFuture(
-                                WebReply.text(200, "user " + request.visitor().user())));
+        HttpRoutes routes = HttpRoutes.create(gate, () -> true);
+        routes.get(
+                "/api/topics",
+                Permission.AUTHENTICATED,
+                call -> CompletableFuture.completedFuture(
+                        WebReply.text(200, "user " + call.request().visitor().user())));
+        server = ConsoleServer.start(new ConsoleServer.Address("127.0.0.1", 0, engines), HEALTHY, routes.router());
     }
 
     /** As a command of this product asks that was given a file for Kafka's tools. */

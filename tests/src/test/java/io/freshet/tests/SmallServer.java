@@ -4,6 +4,7 @@ package io.freshet.tests;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.server.BrokerServer;
 import io.freshet.broker.server.WalDevices;
+import io.freshet.console.Route;
 import io.freshet.metadata.MetadataFormat;
 import java.io.IOException;
 import java.net.URI;
@@ -13,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
@@ -60,6 +62,10 @@ final class SmallServer implements AutoCloseable {
     /** Host and port of its HTTP listener. */
     String http() {
         return server.httpAddress().orElseThrow();
+    }
+
+    List<Route> httpRoutes() {
+        return server.httpRoutes();
     }
 
     /** Whether it would end its process by now. */

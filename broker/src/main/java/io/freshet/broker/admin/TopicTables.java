@@ -2,8 +2,8 @@
 package io.freshet.broker.admin;
 
 import io.freshet.broker.config.TableKeys;
-import io.freshet.broker.table.TableEngines;
 import io.freshet.common.FreshetException;
+import io.freshet.common.table.TableEngines;
 import java.util.Map;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 

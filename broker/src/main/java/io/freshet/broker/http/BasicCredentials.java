@@ -28,7 +28,7 @@ record BasicCredentials(String user, String password) {
             // said below, without what was sent
         }
         throw new FreshetException(
-                ErrorKind.INVALID, "The header Authorization: Basic must have USER:PASSWORD in Base64; correct it");
+                ErrorKind.INVALID, "The Authorization: Basic header must contain USER:PASSWORD in Base64");
     }
 
     /** Without the password, wherever it is written. */

@@ -4,7 +4,7 @@ package io.freshet.broker.http;
 import io.freshet.broker.api.Rights;
 import io.freshet.broker.authentication.HttpTls;
 import io.freshet.broker.authentication.PasswordLogins;
-import io.freshet.broker.http.RouteNeeds.Need;
+import io.freshet.broker.http.Permission.Authentication;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -12,6 +12,7 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.console.Visitor;
 import io.freshet.console.WebGate;
+import io.freshet.console.WebGate.Passage;
 import io.freshet.console.WebReply;
 import io.freshet.console.WebRequest;
 import io.freshet.metadata.MetadataNode;
@@ -19,26 +20,24 @@ import io.freshet.protocol.SaslMechanisms.Identity;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one door of the HTTP listener. Where clients log in to Kafka with passwords, visitors do so here, too, and have the same rights: by a
- * session of the console, or by HTTP Basic with each request. Safe for use by many threads; never blocks.
+ * Authenticates HTTP callers and enforces each route's {@link Permission}. Where Kafka clients authenticate with passwords, HTTP callers use the
+ * same credentials and have the same ACLs, through a console session or HTTP Basic. Thread-safe; never blocks.
  */
-public final class HttpGate implements WebGate, MetadataNode.ImageListener, AutoCloseable {
-    private static final String STORED_TOPIC = "/api/storage/topics/";
+public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable {
+
     private static final long IDLE_MS = 3_600_000;
     private static final long LONGEST_MS = 12 * IDLE_MS;
     /** So long a program that sends its password each time is not asked for it anew. */
     private static final long BASIC_MS = 60_000;
 
     private static final String ADVICE =
-            "Log in as a Kafka user: on the console's page, by curl -u USER, or by --command-config FILE";
+            "Authenticate as a Kafka user: log in to the console, or use curl -u USER or --command-config FILE";
 
     private final HttpLogin login;
     private final Parts parts;
@@ -88,64 +87,55 @@ public final class HttpGate implements WebGate, MetadataNode.ImageListener, Auto
         return now != null && now.logins != null;
     }
 
-    @Override
-    public void requireKnown(String prefix) {
-        if (!RouteNeeds.has(prefix)) {
-            throw new IllegalArgumentException(
-                    "Nothing says who may see " + prefix + "; give it a row in " + RouteNeeds.class.getSimpleName());
+    /** The gate of a route. Denied requests get a response in the route's error format. */
+    WebGate requiring(Permission permission, ErrorFormat errors) {
+        if (permission.authentication() == Authentication.METRICS && login != HttpLogin.ALL) {
+            return WebGate.OPEN;
         }
+        return request -> admit(request, permission, errors);
     }
 
-    @Override
-    public CompletionStage<Passage> admit(WebRequest request) {
-        Need need = RouteNeeds.of(request);
-        if (need == Need.NOTHING || (need == Need.METRICS && login != HttpLogin.ALL)) {
-            return CompletableFuture.completedFuture(Passage.of(request));
-        }
+    private CompletionStage<Passage> admit(WebRequest request, Permission permission, ErrorFormat errors) {
         Served now = served;
         if (now == null) {
-            return refused(request, GateReplies.error(503, "this node is still starting; retry"));
+            return rejected(request, errors.replyTo(request, stillStarting()));
         }
         Logins logins = now.logins;
         if (logins == null) {
-            return need == Need.METRICS
-                    ? refused(
+            return permission.authentication() == Authentication.METRICS
+                    ? rejected(
                             request,
-                            GateReplies.error(403, "http.login=all closes this page, and this node knows no passwords"))
-                    : CompletableFuture.completedFuture(Passage.of(request));
+                            errors.reply(
+                                    403,
+                                    "http.login=all requires authentication, but this node has no password listener"))
+                    : CompletableFuture.completedFuture(authorize(request, permission, errors));
         }
         return user(logins, request).handle((user, error) -> {
             if (error != null) {
                 return new Passage(request, GateReplies.loginFailure(request, error));
             }
-            return user.map(known -> admit(request.from(known), need))
-                    .orElseGet(() -> need == Need.NAME
-                            ? Passage.of(request)
-                            : new Passage(request, GateReplies.login(request, ADVICE)));
+            if (user.isEmpty() && permission.authentication() != Authentication.OPTIONAL) {
+                return new Passage(request, GateReplies.login(request, ADVICE));
+            }
+            return authorize(user.map(request::from).orElse(request), permission, errors);
         });
     }
 
-    private static CompletionStage<Passage> refused(WebRequest request, WebReply answer) {
-        return CompletableFuture.completedFuture(new Passage(request, answer));
+    private static CompletionStage<Passage> rejected(WebRequest request, WebReply response) {
+        return CompletableFuture.completedFuture(new Passage(request, response));
     }
 
-    /** Whether somebody who is known may see the page at all. */
-    private Passage admit(WebRequest request, Need need) {
+    private Passage authorize(WebRequest request, Permission permission, ErrorFormat errors) {
         try {
-            Viewer viewer = viewer(request);
-            if (need == Need.CLUSTER || need == Need.STORED_TOPIC || need == Need.METRICS) {
-                viewer.requireCluster(AclOperation.DESCRIBE);
-            }
-            if (need == Need.STORED_TOPIC && request.path().startsWith(STORED_TOPIC)) {
-                viewer.require(
-                        AclOperation.DESCRIBE,
-                        ResourceType.TOPIC,
-                        request.path().substring(STORED_TOPIC.length()));
-            }
+            permission.check().require(new HttpCall(request, viewer(request)));
             return Passage.of(request);
         } catch (RuntimeException e) {
-            return new Passage(request, GateReplies.refusal(e));
+            return new Passage(request, errors.replyTo(request, e));
         }
+    }
+
+    static FreshetException stillStarting() {
+        return new FreshetException(ErrorKind.UNAVAILABLE, "This node is still starting; retry");
     }
 
     private CompletableFuture<Optional<KafkaPrincipal>> user(Logins logins, WebRequest request) {
@@ -178,12 +168,12 @@ public final class HttpGate implements WebGate, MetadataNode.ImageListener, Auto
                 : parts.tls.user(visitor.address(), visitor.tls());
     }
 
-    /** What the sender of an admitted request may see. */
-    public Viewer viewer(WebRequest request) {
+    /** The permissions of an admitted request's sender. */
+    Viewer viewer(WebRequest request) {
         Served now = served;
         Visitor visitor = request.visitor();
         if (now == null) {
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "this node is still starting; retry");
+            return new Viewer(null, Rights.ALL); // only metrics are admitted this early
         }
         return visitor.user() instanceof KafkaPrincipal user
                 ? new Viewer(
@@ -195,8 +185,9 @@ public final class HttpGate implements WebGate, MetadataNode.ImageListener, Auto
     CompletableFuture<String> begin(String user, String password, Visitor visitor) {
         Served now = served;
         if (now == null || now.logins == null) {
-            return CompletableFuture.failedFuture(
-                    new FreshetException(ErrorKind.INVALID, "Nobody logs in here; docs/guides/security.md says when"));
+            return CompletableFuture.failedFuture(new FreshetException(
+                    ErrorKind.INVALID,
+                    "Authentication is not enabled on this listener; see docs/guides/http-security.md"));
         }
         return now.logins.login(user, password, visitor.address()).thenApply(identity -> begin(user, identity));
     }

@@ -6,14 +6,9 @@ import io.freshet.broker.peers.Question;
 import io.freshet.common.FreshetException;
 import io.freshet.console.WebReply;
 import io.freshet.console.WebRequest;
-import io.freshet.console.WebRoute;
-import io.freshet.console.WebRoutes;
 import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bootstrap where Kafka clients find this node
  */
-public record LoginPage(HttpGate gate, int nodeId, Supplier<String> bootstrap) implements WebRoute {
-    public static final String PATH = "/api/login";
+public record LoginPage(HttpGate gate, int nodeId, String bootstrap) {
 
     private static final int MAX_BODY_BYTES = 4096;
 
@@ -45,33 +39,25 @@ public record LoginPage(HttpGate gate, int nodeId, Supplier<String> bootstrap) i
         }
     }
 
-    public void addTo(WebRoutes routes) {
-        routes.add(PATH, Set.of("GET", "HEAD", "POST", "DELETE"), MAX_BODY_BYTES, this);
+    public void addTo(HttpRoutes routes) {
+        routes.get("/api/login", Permission.ANYONE, call -> CompletableFuture.completedFuture(known(call)));
+        routes.withBodyLimit(MAX_BODY_BYTES).post("/api/login", Permission.ANYONE, call -> begin(call.request()));
+        routes.delete("/api/login", Permission.ANYONE, call -> end(call.request()));
     }
 
-    @Override
-    public CompletionStage<WebReply> answer(WebRequest request) {
-        return switch (request.method()) {
-            case "POST" -> begin(request);
-            case "DELETE" -> {
-                gate.end(request);
-                yield CompletableFuture.completedFuture(
-                        WebReply.empty(204).with("Set-Cookie", SessionCookie.header(request, nodeId, "")));
-            }
-            default -> CompletableFuture.completedFuture(known(request));
-        };
+    private CompletionStage<WebReply> end(WebRequest request) {
+        gate.end(request);
+        return CompletableFuture.completedFuture(
+                WebReply.empty(204).with("Set-Cookie", SessionCookie.header(request, nodeId, "")));
     }
 
-    private WebReply known(WebRequest request) {
+    private WebReply known(HttpCall call) {
         boolean isAsked = gate.asksForLogin();
-        var user = request.visitor().user();
-        boolean seesCluster = !isAsked || (user != null && gate.viewer(request).seesCluster(AclOperation.DESCRIBE));
+        var user = call.request().visitor().user();
+        boolean seesCluster = !isAsked || (user != null && call.viewer().seesCluster(AclOperation.DESCRIBE));
         Known known = new Known(
-                isAsked,
-                user == null ? null : user.toString(),
-                seesCluster,
-                isAsked && user == null ? "" : bootstrap.get());
-        return new WebReply(200, WebReply.JSON, Map.of(), Question.encode(known));
+                isAsked, user == null ? null : user.toString(), seesCluster, isAsked && user == null ? "" : bootstrap);
+        return HttpRoutes.json(200, known);
     }
 
     private CompletionStage<WebReply> begin(WebRequest request) {
@@ -79,7 +65,7 @@ public record LoginPage(HttpGate gate, int nodeId, Supplier<String> bootstrap) i
                 .filter(type -> type.startsWith("application/json"))
                 .isEmpty()) {
             return CompletableFuture.completedFuture(
-                    GateReplies.error(415, "Send {\"user\": …, \"password\": …} as application/json"));
+                    ErrorFormat.JSON.reply(415, "Send {\"user\": …, \"password\": …} as application/json"));
         }
         Given given;
         try {
@@ -89,7 +75,7 @@ public record LoginPage(HttpGate gate, int nodeId, Supplier<String> bootstrap) i
         }
         if (given == null || given.user == null || given.password == null) {
             return CompletableFuture.completedFuture(
-                    GateReplies.error(400, "Send {\"user\": …, \"password\": …} as JSON"));
+                    ErrorFormat.JSON.reply(400, "Send {\"user\": …, \"password\": …} as JSON"));
         }
         return gate.begin(given.user, given.password, request.visitor())
                 .thenApply(

@@ -57,8 +57,8 @@ final class Logins implements AutoCloseable {
         try {
             thread.execute(() -> check(user, password, address, answer));
         } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(
-                    new FreshetException(ErrorKind.THROTTLED, "Too many logins at once; retry in a second", e));
+            answer.completeExceptionally(new FreshetException(
+                    ErrorKind.THROTTLED, "Too many concurrent authentication attempts; retry in a second", e));
         }
         return answer;
     }
@@ -71,8 +71,7 @@ final class Logins implements AutoCloseable {
             answer.complete(identity);
         } catch (SaslAuthenticationException e) {
             attempts.failed(who);
-            refusals.tell("Login at the HTTP listener failed for user " + user + " from host = "
-                            + address.getHostAddress())
+            refusals.tell("HTTP authentication failed for user " + user + " from host = " + address.getHostAddress())
                     .ifPresent(Audit::write);
             scheduler.schedule(passwords.failureDelayMs(), () -> answer.completeExceptionally(wrong()));
         } catch (RuntimeException e) {

@@ -53,9 +53,9 @@ public record Viewer(@Nullable Caller caller, Rights rights) {
         if (caller != null && !rights.allows(caller, operation, type, name)) {
             throw new FreshetException(
                     ErrorKind.DENIED,
-                    caller.principal() + " has not the right to " + operation + " on the " + word(type)
+                    caller.principal() + " lacks the " + operation + " permission on the " + word(type)
                             + (type == ResourceType.CLUSTER ? "" : " " + name)
-                            + "; ask an operator for it (bin/kafka-acls.sh, docs/guides/security.md)");
+                            + "; an operator can add an ACL with bin/kafka-acls.sh (see docs/guides/authorization.md)");
         }
     }
 
@@ -68,8 +68,8 @@ public record Viewer(@Nullable Caller caller, Rights rights) {
         if (caller == null && rights != Rights.ALL) {
             throw new FreshetException(
                     ErrorKind.DENIED,
-                    "Clients of this cluster have rights, and the console does not know who you are: it shows no"
-                            + " records. Read them as yourself with bin/kafka-console-consumer.sh --command-config FILE");
+                    "This cluster has an authorizer and the HTTP listener does not authenticate users, so it does not show"
+                            + " records. Use bin/kafka-console-consumer.sh --command-config FILE");
         }
         require(AclOperation.READ, ResourceType.TOPIC, topic);
     }
@@ -79,7 +79,7 @@ public record Viewer(@Nullable Caller caller, Rights rights) {
         if (caller == null) {
             throw new FreshetException(
                     ErrorKind.DENIED,
-                    "This console changes nothing, since it asks nobody for a login; see docs/guides/security.md");
+                    "The console is read-only because the HTTP listener does not authenticate users; see docs/guides/http-security.md");
         }
     }
 

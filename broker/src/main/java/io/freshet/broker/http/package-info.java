@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who may see and do what over HTTP: Kafka's users with their passwords and ACLs. {@link io.freshet.broker.http.HttpGate} is what all requests
- * pass, {@link io.freshet.broker.http.RouteNeeds} the table of what each route asks for.
+ * Authentication and authorization on the HTTP listener. {@link io.freshet.broker.http.HttpRoutes} declares each route with its {@link
+ * io.freshet.broker.http.Permission}, and {@link io.freshet.broker.http.HttpGate} enforces it. Runs on the listener's event loop; passwords
+ * are verified on a separate thread.
  */
 @NullMarked
 package io.freshet.broker.http;

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.metrics;
 
+import io.freshet.broker.http.HttpRoutes;
+import io.freshet.broker.http.Permission;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.Threads;
 import io.freshet.console.WebReply;
-import io.freshet.console.WebRequest;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
  * wait for them. Sources may be added while the server starts. Safe for use by many threads.
  */
 public final class MetricsPages implements AutoCloseable {
-    private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+
     private static final int QUEUE_LENGTH = 16;
     /** What is not ready by then is shown as it was the last time: Prometheus gives a page 10 s. */
     private static final long PREPARATION_MS = 4_000;
@@ -52,17 +53,12 @@ public final class MetricsPages implements AutoCloseable {
         sources.add(source);
     }
 
-    /** Answers one of the two pages. */
-    public CompletionStage<WebReply> answer(WebRequest request) {
-        Series.Page page = switch (request.path()) {
-            case "/metrics" -> Series.Page.MAIN;
-            case "/metrics/partitions" -> Series.Page.PARTITIONS;
-            default -> null;
-        };
-        if (page == null) {
-            return CompletableFuture.completedFuture(
-                    WebReply.text(404, "nothing is here; there are /metrics and /metrics/partitions"));
-        }
+    public void addTo(HttpRoutes routes) {
+        routes.withAnyHost().get("/metrics", Permission.METRICS, call -> answer(Series.Page.MAIN));
+        routes.withAnyHost().get("/metrics/partitions", Permission.METRICS, call -> answer(Series.Page.PARTITIONS));
+    }
+
+    CompletionStage<WebReply> answer(Series.Page page) {
         CompletableFuture<?>[] prepared = preparations.stream()
                 .map(preparation -> preparation.get().handle((done, failure) -> null))
                 .toArray(CompletableFuture<?>[]::new);
@@ -80,7 +76,7 @@ public final class MetricsPages implements AutoCloseable {
         try {
             thread.execute(() -> {
                 try {
-                    reply.complete(new WebReply(200, PROMETHEUS, Map.of(), text(page)));
+                    reply.complete(new WebReply(200, WebReply.PROMETHEUS, Map.of(), text(page)));
                 } catch (RuntimeException e) {
                     reply.completeExceptionally(e);
                 }

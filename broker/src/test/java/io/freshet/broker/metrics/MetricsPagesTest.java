@@ -6,16 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.traffic.TopicTraffic;
 import io.freshet.broker.traffic.TrafficByTopic;
-import io.freshet.console.Visitor;
 import io.freshet.console.WebReply;
-import io.freshet.console.WebRequest;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,13 +33,12 @@ class MetricsPagesTest {
         meters.close();
     }
 
-    private CompletableFuture<WebReply> ask(String path) {
-        return pages.answer(new WebRequest("GET", path, Map.of(), Map.of(), new byte[0], Visitor.local()))
-                .toCompletableFuture();
+    private CompletableFuture<WebReply> ask(Series.Page page) {
+        return pages.answer(page).toCompletableFuture();
     }
 
-    private String text(String path) {
-        WebReply reply = ask(path).orTimeout(20, TimeUnit.SECONDS).join();
+    private String text(Series.Page page) {
+        WebReply reply = ask(page).orTimeout(20, TimeUnit.SECONDS).join();
         assertThat(reply.status()).isEqualTo(200);
         return new String(reply.body(), StandardCharsets.UTF_8);
     }
@@ -57,7 +53,7 @@ class MetricsPagesTest {
         traffic.count(new TopicIdPartition(new Uuid(1, 2), 0, "idle"));
         meters.counter("freshet.test").increment();
 
-        assertThat(text("/metrics"))
+        assertThat(text(Series.Page.MAIN))
                 .contains("freshet_test_total 1.0\n")
                 .contains("# TYPE kafka_server_brokertopicmetrics_bytesin_total counter\n")
                 .contains("kafka_server_brokertopicmetrics_bytesin_total{topic=\"a\\\"b\\\\c\\n\"} 100.0\n")
@@ -71,13 +67,12 @@ class MetricsPagesTest {
     @Test
     void whatIsSlowToPrepareHoldsAPageUpForSomeSecondsOnly() {
         pages.add((text, page) -> text.add(Series.GROUP_COUNT, 4), CompletableFuture::new);
-        CompletableFuture<WebReply> reply = ask("/metrics/partitions");
+        CompletableFuture<WebReply> reply = ask(Series.Page.PARTITIONS);
         assertThat(reply).isNotDone();
         scheduler.advance(10_000);
         assertThat(new String(reply.orTimeout(20, TimeUnit.SECONDS).join().body(), StandardCharsets.UTF_8))
                 .contains("numgroups 4.0\n")
                 .doesNotContain("process_cpu");
-        assertThat(ask("/metrics/other").join().status()).isEqualTo(404);
     }
 
     @Test
@@ -89,9 +84,9 @@ class MetricsPagesTest {
             topic.appended(100, 1);
             topic.fetched(100, 0, "", Errors.NONE);
         }
-        text("/metrics");
+        text(Series.Page.MAIN);
         long begin = System.nanoTime();
-        assertThat(text("/metrics").lines().filter(line -> line.contains("{topic=")))
+        assertThat(text(Series.Page.MAIN).lines().filter(line -> line.contains("{topic=")))
                 .hasSize(70_000);
         assertThat(System.nanoTime() - begin).isLessThan(TimeUnit.SECONDS.toNanos(2));
     }

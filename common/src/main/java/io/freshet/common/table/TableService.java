@@ -31,12 +31,16 @@ public interface TableService extends AutoCloseable {
     void close();
 
     /**
-     * @param names the parts of the path below the catalog's own, decoded
+     * An operation that has been routed and authorized.
+     *
+     * @param namespace from the path, decoded, with its levels separated by U+001F; empty if the operation has none
+     * @param table from the path, decoded; empty if the operation has none
      * @param parameters of the query, decoded
      */
-    record Request(String method, List<String> names, Map<String, String> parameters, String body) {
+    record Request(
+            CatalogOperation operation, String namespace, String table, Map<String, String> parameters, String body) {
         public Request {
-            names = List.copyOf(names);
+
             parameters = Map.copyOf(parameters);
         }
     }

@@ -3,7 +3,7 @@ package io.freshet.broker.console;
 
 import io.freshet.broker.lag.GroupLag;
 import io.freshet.broker.partition.Partition;
-import io.freshet.broker.peers.Question;
+import io.freshet.broker.peers.QuestionRouter;
 import io.freshet.broker.traffic.TopicTraffic;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
@@ -104,22 +103,18 @@ public final class NodeAnswers implements AutoCloseable {
         return events;
     }
 
-    /** Fails with INVALID for a question that this version does not know, THROTTLED if too many wait. */
-    public CompletableFuture<Object> answer(Question question) {
-        return switch (question.about()) {
-            case GROUPS -> later(sources.groups).thenCompose(asked -> asked.thenApply(NodeFacts.Groups::new));
-            case RECORDS ->
-                later(() -> records(question.parameters())).thenCompose(page -> page.thenApply(Object.class::cast));
-            case STATUS -> later(this::status);
-            case TOPICS -> later(this::topics);
-            case TOPIC -> later(() -> topic(question.parameters().getOrDefault("name", "")));
-            case CLIENTS -> later(() -> new NodeFacts.Clients(sources.clients.get()));
-            case EVENTS -> later(() -> new NodeFacts.Events(events.ofNode()));
-            default ->
-                CompletableFuture.failedFuture(new FreshetException(
-                        ErrorKind.INVALID,
-                        "Nothing is known here about " + question.about() + "; use the same version on all nodes"));
-        };
+    public void addTo(QuestionRouter questions) {
+        questions.add(
+                GROUPS, question -> later(sources.groups).thenCompose(asked -> asked.thenApply(NodeFacts.Groups::new)));
+        questions.add(
+                RECORDS,
+                question -> later(() -> records(question.parameters()))
+                        .thenCompose(page -> page.thenApply(Object.class::cast)));
+        questions.add(STATUS, question -> later(this::status));
+        questions.add(TOPICS, question -> later(this::topics));
+        questions.add(TOPIC, question -> later(() -> topic(question.parameters().getOrDefault("name", ""))));
+        questions.add(CLIENTS, question -> later(() -> new NodeFacts.Clients(sources.clients.get())));
+        questions.add(EVENTS, question -> later(() -> new NodeFacts.Events(events.ofNode())));
     }
 
     @Override
@@ -128,12 +123,7 @@ public final class NodeAnswers implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> later(Supplier<T> work) {
-        try {
-            return CompletableFuture.supplyAsync(work, sources.executor);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(
-                    new FreshetException(ErrorKind.THROTTLED, "Too many questions to this broker at once; retry", e));
-        }
+        return CompletableFuture.supplyAsync(work, sources.executor);
     }
 
     private NodeFacts.Status status() {

@@ -21,12 +21,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
@@ -89,10 +87,9 @@ public final class RecordSender implements AutoCloseable {
     /** Where the record is now. */
     record Sent(int partition, long offset) {}
 
-    /** Fails with DENIED without the right to write, INVALID for a record that cannot be, UNAVAILABLE if it may not have been written. */
+    /** The route has authorized the viewer. Fails with DENIED for an internal topic, INVALID for a malformed record, UNAVAILABLE if it may not have been written. */
     CompletableFuture<Sent> send(String topic, byte[] json, Viewer viewer) {
-        viewer.requireLogin();
-        viewer.require(AclOperation.WRITE, ResourceType.TOPIC, topic);
+
         if (Topic.isInternal(topic)) {
             throw new FreshetException(ErrorKind.DENIED, topic + " is Kafka's own, and only brokers write to it");
         }

@@ -192,7 +192,7 @@ record TopicPages(ClusterView view, GroupPages groups, KnownRows<TopicPages.Row>
     }
 
     CompletableFuture<Page> topic(String name, Map<String, String> parameters, Viewer viewer) {
-        viewer.require(AclOperation.DESCRIBE, ResourceType.TOPIC, name);
+
         MetadataImage image = view.image();
         TopicImage topic = image.topics().getTopic(name);
         if (topic == null) {

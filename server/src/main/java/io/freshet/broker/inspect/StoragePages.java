@@ -68,7 +68,4 @@ public final class StoragePages {
      * @param acknowledgedEndSlot end of what was acknowledged; −1 if this node does not write it
      */
     public record Wal(int brokerId, long brokerEpoch, long startSlot, long sealedEndSlot, long acknowledgedEndSlot) {}
-
-    /** Every answer but 200. */
-    public record Error(String error) {}
 }

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.inspect;
 
+import static io.freshet.broker.http.Permission.DESCRIBE_CLUSTER;
+
+import io.freshet.broker.http.HttpCall;
+import io.freshet.broker.http.HttpRoutes;
+import io.freshet.broker.http.Permission;
 import io.freshet.broker.partition.Partition;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -8,7 +13,6 @@ import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.StreamState;
 import io.freshet.common.stream.WalState;
-import io.freshet.console.StorageSource;
 import io.freshet.metadata.Manifests;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.storage.StreamLog;
@@ -19,99 +23,68 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the pages of {@link StoragePages} from the metadata and the open partitions. Manifests are read from the disk, or asked
  * from the quorum's leader, so pages are made on an executor of their own. Every page is bounded by its limit. Safe for use by many threads.
  */
-public final class StorageQueries implements StorageSource {
+public final class StorageQueries {
     private static final int MAX_LIMIT = 1000;
+    private static final Permission DESCRIBE_STORED_TOPIC =
+            DESCRIBE_CLUSTER.and(Permission.topic(AclOperation.DESCRIBE));
 
-    private final Executor executor;
+    private final Parts parts;
     private final Supplier<StoragePages.Overview> overview;
-    private volatile @Nullable Parts parts;
+    private final Executor executor;
 
-    private record Parts(
+    /**
+     * Where the data comes from.
+     *
+     * @param state what only some nodes store
+     * @param acknowledgedEndSlot end of the acknowledged slots of an S3 WAL that this process writes; −1 for others
+     */
+    public record Parts(
             MetadataNode metadata,
             StateSource state,
             Function<TopicPartition, Optional<Partition>> partitions,
             ToLongFunction<WalState> acknowledgedEndSlot) {}
 
-    /**
-     * @param executor makes the pages; when it refuses, the answer is 503
-     * @param overview what {@code /api/storage} says
-     */
-    public StorageQueries(Executor executor, Supplier<StoragePages.Overview> overview) {
-        this.executor = executor;
+    /** @param executor builds the responses; it may block */
+    public StorageQueries(Parts parts, Supplier<StoragePages.Overview> overview, Executor executor) {
+        this.parts = parts;
         this.overview = overview;
+        this.executor = executor;
     }
 
-    /**
-     * From now on pages are served; before, the answer is 503.
-     *
-     * @param state what not every node keeps
-     * @param acknowledgedEndSlot end of the acknowledged slots of an S3 WAL that this process writes; −1 for others
-     */
-    public void serve(
-            MetadataNode metadata,
-            StateSource state,
-            Function<TopicPartition, Optional<Partition>> partitions,
-            ToLongFunction<WalState> acknowledgedEndSlot) {
-        parts = new Parts(metadata, state, partitions, acknowledgedEndSlot);
+    public void addTo(HttpRoutes routes) {
+        routes.get("/api/storage", DESCRIBE_CLUSTER, json(call -> overview.get()));
+        routes.get(
+                "/api/storage/streams", DESCRIBE_CLUSTER, query(query -> streams(parts.metadata.manifests(), query)));
+        routes.get("/api/storage/segments", DESCRIBE_CLUSTER, query(query -> segments(parts.state, query)));
+        routes.get("/api/storage/objects", DESCRIBE_CLUSTER, query(query -> objects(parts.state, query)));
+        routes.get("/api/storage/known", DESCRIBE_CLUSTER, query(query -> known(parts.state, query)));
+        routes.get("/api/storage/wals", DESCRIBE_CLUSTER, query(query -> wals(parts, query)));
+        routes.get(
+                "/api/storage/topics/{topic}",
+                DESCRIBE_STORED_TOPIC,
+                json(call -> topic(parts, call.variable("topic"))));
     }
 
-    @Override
-    public CompletionStage<Reply> answer(String path, Map<String, List<String>> parameters) {
-        Parts now = parts;
-        if (now == null) {
-            return CompletableFuture.completedFuture(error(503, "this node is still starting; retry"));
-        }
-        try {
-            return CompletableFuture.supplyAsync(() -> reply(now, path, new Query(parameters)), executor);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedFuture(error(503, "too many requests for these pages at once; retry"));
-        }
+    private HttpRoutes.Handler query(Function<Query, Object> result) {
+        return json(call -> result.apply(new Query(call.parameters())));
     }
 
-    private Reply reply(Parts now, String path, Query query) {
-        try {
-            Optional<Object> page = page(now, path.substring(PREFIX.length()), query);
-            return page.map(found -> new Reply(200, PageJson.write(found)))
-                    .orElseGet(() -> error(404, "nothing is at " + path));
-        } catch (FreshetException e) {
-            int status = switch (e.kind()) {
-                case INVALID -> 400;
-                case UNAVAILABLE, THROTTLED -> 503;
-                default -> 500;
-            };
-            return error(status, String.valueOf(e.getMessage()));
-        }
-    }
-
-    private Optional<Object> page(Parts now, String path, Query query) {
-        Manifests manifests = now.metadata.manifests();
-        return switch (path) {
-            case "", "/" -> Optional.of(overview.get());
-            case "/streams" -> Optional.of(streams(manifests, query));
-            case "/segments" -> Optional.of(segments(now.state, query));
-            case "/objects" -> Optional.of(objects(now.state, query));
-            case "/known" -> Optional.of(known(now.state, query));
-            case "/wals" -> Optional.of(wals(now, query));
-            default ->
-                path.startsWith("/topics/")
-                        ? Optional.ofNullable(topic(now, path.substring("/topics/".length())))
-                        : Optional.empty();
-        };
+    private HttpRoutes.Handler json(Function<HttpCall, Object> result) {
+        return call -> CompletableFuture.supplyAsync(() -> HttpRoutes.json(200, result.apply(call)), executor);
     }
 
     private static StoragePages.Streams streams(Manifests manifests, Query query) {
@@ -162,10 +135,10 @@ public final class StorageQueries implements StorageSource {
         return new StoragePages.Wals(found, found.size() == limit);
     }
 
-    private static StoragePages.@Nullable Topic topic(Parts now, String name) {
+    private static StoragePages.Topic topic(Parts now, String name) {
         TopicImage topic = now.metadata.image().topics().getTopic(name);
         if (topic == null) {
-            return null;
+            throw new FreshetException(ErrorKind.MISSING, "Topic " + name + " does not exist");
         }
         List<StoragePages.Partition> partitions = new ArrayList<>();
         topic.partitions().entrySet().stream()
@@ -199,25 +172,19 @@ public final class StorageQueries implements StorageSource {
         return Math.max(0, log.sizeBytes() - inObjects);
     }
 
-    private Reply error(int status, String message) {
-        return new Reply(status, PageJson.write(new StoragePages.Error(message)));
-    }
-
-    private record Query(Map<String, List<String>> parameters) {
+    private record Query(Map<String, String> parameters) {
         long number(String name, long otherwise) {
-            List<String> values = parameters.getOrDefault(name, List.of());
-            return values.isEmpty() ? otherwise : parse(name, values.get(0));
+            String value = parameters.get(name);
+            return value == null ? otherwise : parse(name, value);
         }
 
         List<Long> numbers(String name) {
-            List<String> values = parameters.getOrDefault(name, List.of());
-            List<Long> numbers = new ArrayList<>();
-            if (!values.isEmpty()) {
-                for (String value : values.get(0).split(",", MAX_LIMIT)) {
-                    numbers.add(parse(name, value));
-                }
-            }
-            return numbers;
+            String values = parameters.get(name);
+            return values == null
+                    ? List.of()
+                    : Stream.of(values.split(",", MAX_LIMIT))
+                            .map(value -> parse(name, value))
+                            .toList();
         }
 
         int limit() {
@@ -229,7 +196,7 @@ public final class StorageQueries implements StorageSource {
                 return Long.parseLong(value);
             } catch (NumberFormatException e) {
                 throw new FreshetException(
-                        ErrorKind.INVALID, "Parameter " + name + "=" + value + " is not a number; correct it", e);
+                        ErrorKind.INVALID, "Parameter " + name + "=" + value + " must be a number", e);
             }
         }
     }

@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.LeaderEras;
 import io.freshet.common.stream.StreamState;
 import io.freshet.common.stream.WalSeal;

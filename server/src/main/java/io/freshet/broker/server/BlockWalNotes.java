@@ -5,6 +5,7 @@ import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.config.WalSettings;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.BlockWalMark;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.WalLanes;

@@ -6,6 +6,7 @@ import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.WalKeys;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.BlockWalMark;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataNode;

@@ -4,14 +4,11 @@ package io.freshet.broker.server;
 import io.freshet.broker.api.Rights;
 import io.freshet.broker.authentication.PasswordLogins;
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.http.HttpGate;
-import io.freshet.broker.metrics.MetricsPages;
 import io.freshet.broker.metrics.QuorumSeries;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Threads;
-import io.freshet.console.StorageSource;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.QuorumNode;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -63,16 +60,13 @@ public final class ControllerServer implements NodeServer {
     }
 
     private QuorumNode wire(Runtime runtime) {
-        HttpWiring http = HttpWiring.open(config, runtime, opened);
-        http.bindProcessMetrics(opened);
-        MetricsPages metrics = http.metricsPages(opened);
-        HttpGate gate = http.gate(opened);
-        gate.serve(PasswordLogins.none(), Rights.ALL);
-        http.start(readiness, StorageSource.NONE, metrics, gate, opened);
+        HttpWiring http = HttpWiring.start(config, runtime, readiness, opened);
+        http.serve(PasswordLogins.none(), Rights.ALL);
+        http.complete();
         MetadataFormat.requireFormatted(config.metadataDirectory());
         readiness.phase("waiting for the metadata quorum's leader");
         QuorumNode started = new MetadataWiring(config, runtime).launch(Optional.empty(), opened);
-        metrics.add(QuorumSeries.of(started));
+        http.metrics().add(QuorumSeries.of(started));
         endOfService.watchMetadata(started.fault());
         started.ready().thenRun(() -> readiness.ready(List::of));
         return started;

@@ -8,6 +8,7 @@ import io.freshet.broker.membership.Membership;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.MetadataNode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

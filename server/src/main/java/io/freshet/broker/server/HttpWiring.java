@@ -8,95 +8,109 @@ import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.http.HttpGate;
 import io.freshet.broker.http.HttpLogin;
+import io.freshet.broker.http.HttpRoutes;
 import io.freshet.broker.metrics.MetricsPages;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.console.ConsoleServer;
 import io.freshet.console.HealthSource;
-import io.freshet.console.StorageSource;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Starts the HTTP listener, if it is on, and the metrics of the process that it shows.
- *
- * @param tls null for plain HTTP
- */
-record HttpWiring(
-        ServerConfig config, Runtime runtime, @Nullable HttpTls tls) {
+/** The HTTP side of a node: its gate, its routes, its metrics, and the listener if {@code http.listener} is set. */
+final class HttpWiring {
     private static final Logger LOG = LoggerFactory.getLogger(HttpWiring.class);
 
-    static HttpWiring open(ServerConfig config, Runtime runtime, OpenedParts opened) {
-        HttpTls tls = config.isHttpSecured()
-                ? opened.add("TLS of HTTP", HttpTls.open(config.kafka(), runtime.clock()))
-                : null;
-        return new HttpWiring(config, runtime, tls);
-    }
+    private final ServerConfig config;
+    private final MetricsPages metrics;
+    private final HttpGate gate;
+    private final HttpRoutes routes;
+    private final Optional<ConsoleServer> listener;
+    private final AtomicBoolean isComplete = new AtomicBoolean();
 
-    void bindProcessMetrics(OpenedParts opened) {
-        new JvmMemoryMetrics().bindTo(runtime.meters());
-        new JvmThreadMetrics().bindTo(runtime.meters());
-        new ProcessorMetrics().bindTo(runtime.meters());
-        JvmGcMetrics gc = opened.add("gc metrics", new JvmGcMetrics());
-        gc.bindTo(runtime.meters());
-    }
-
-    /** The pages of metrics; whoever has more to say adds it. */
-    MetricsPages metricsPages(OpenedParts opened) {
-        return opened.add("metrics pages", new MetricsPages(runtime.meters(), runtime.scheduler()));
-    }
-
-    /** What all requests pass. */
-    HttpGate gate(OpenedParts opened) {
-        HttpLogin login = HttpLogin.of(config.kafka().getString(FreshetKeys.HTTP_LOGIN));
-        return opened.add(
-                "HTTP logins",
+    private HttpWiring(ServerConfig config, Runtime runtime, HealthSource health, OpenedParts opened) {
+        this.config = config;
+        HttpTls tls =
+                config.isHttpSecured() ? opened.add("HTTP TLS", HttpTls.open(config.kafka(), runtime.clock())) : null;
+        bindProcessMetrics(runtime.meters(), opened);
+        this.metrics = opened.add("metrics endpoints", new MetricsPages(runtime.meters(), runtime.scheduler()));
+        this.gate = opened.add(
+                "HTTP authentication",
                 new HttpGate(
-                        login,
+                        HttpLogin.of(config.kafka().getString(FreshetKeys.HTTP_LOGIN)),
                         new HttpGate.Parts(
                                 config.nodeId(), runtime.clock(), runtime.scheduler(), runtime.randomness(), tls)));
+        this.routes = HttpRoutes.create(gate, isComplete::get);
+        metrics.addTo(routes);
+        this.listener = config.httpListener().isEmpty()
+                ? Optional.empty()
+                : Optional.of(opened.add(
+                        "HTTP listener",
+                        ConsoleServer.start(address(config.httpListener(), tls), health, routes.router())));
     }
 
-    /** Serves pages with data from now on. */
-    void serve(HttpGate gate, PasswordLogins passwords, Rights rights) {
-        gate.serve(passwords, rights);
-        if (gate.asksForLogin() && tls == null && !config.isHttpForThisMachine()) {
-            LOG.warn(
-                    "http.listener={} takes passwords from other machines without TLS: write https:// before the"
-                            + " address, as docs/guides/security.md says",
-                    config.httpListener());
-        }
+    /** Serves the probes, the metrics and the console's files. Other paths get 503 until their routes are added. */
+    static HttpWiring start(ServerConfig config, Runtime runtime, HealthSource health, OpenedParts opened) {
+        return new HttpWiring(config, runtime, health, opened);
     }
 
-    Optional<ConsoleServer> start(
-            HealthSource health, StorageSource storage, MetricsPages metrics, HttpGate gate, OpenedParts opened) {
-        String listener = config.httpListener();
-        if (listener.isEmpty()) {
-            return Optional.empty();
-        }
+    private static void bindProcessMetrics(MeterRegistry meters, OpenedParts opened) {
+        new JvmMemoryMetrics().bindTo(meters);
+        new JvmThreadMetrics().bindTo(meters);
+        new ProcessorMetrics().bindTo(meters);
+        opened.add("gc metrics", new JvmGcMetrics()).bindTo(meters);
+    }
+
+    private static ConsoleServer.Address address(String listener, @Nullable HttpTls tls) {
         int colon = listener.lastIndexOf(':');
         try {
-            String host = listener.substring(0, colon);
-            int port = Integer.parseInt(listener.substring(colon + 1));
-            ConsoleServer console = opened.add(
-                    "console",
-                    ConsoleServer.start(
-                            new ConsoleServer.Address(host, port, tls == null ? null : tls::newEngine),
-                            health,
-                            () -> runtime.meters().scrape(),
-                            storage,
-                            gate));
-            console.routes().addForPrograms("/metrics", metrics::answer);
-            return Optional.of(console);
+            return new ConsoleServer.Address(
+                    listener.substring(0, colon),
+                    Integer.parseInt(listener.substring(colon + 1)),
+                    tls == null ? null : tls::newEngine);
         } catch (IndexOutOfBoundsException | NumberFormatException e) {
             throw new FreshetException(
                     ErrorKind.INVALID, "http.listener=" + listener + " is not host:port, such as 127.0.0.1:8080", e);
         }
+    }
+
+    /** Starts to authenticate and authorize requests. */
+    void serve(PasswordLogins passwords, Rights rights) {
+        gate.serve(passwords, rights);
+        if (gate.asksForLogin() && !config.isHttpSecured() && !config.isHttpForThisMachine()) {
+            LOG.warn(
+                    "http.listener={} accepts passwords from other hosts without TLS; prefix the address with https://"
+                            + " (see docs/guides/http-security.md)",
+                    config.httpListener());
+        }
+    }
+
+    /** All routes have been added: unknown paths now get 404. */
+    void complete() {
+        isComplete.set(true);
+    }
+
+    MetricsPages metrics() {
+        return metrics;
+    }
+
+    HttpGate gate() {
+        return gate;
+    }
+
+    HttpRoutes routes() {
+        return routes;
+    }
+
+    Optional<ConsoleServer> listener() {
+        return listener;
     }
 }

@@ -29,6 +29,7 @@ import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionContext;
 import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.broker.partition.Partitions;
+import io.freshet.broker.partition.RecordPolicies;
 import io.freshet.broker.partition.RejectionCounters;
 import io.freshet.broker.partition.TransactionVerifier;
 import io.freshet.broker.produce.AppendTargets;
@@ -36,13 +37,13 @@ import io.freshet.broker.produce.ProduceHandler;
 import io.freshet.broker.quota.ClientQuotas;
 import io.freshet.broker.quota.QuotaGate;
 import io.freshet.broker.retention.Retention;
-import io.freshet.broker.retention.RetentionGuard;
-import io.freshet.broker.table.SchemaPolicies;
+import io.freshet.broker.retention.RetentionGuards;
 import io.freshet.broker.telemetry.ClientPushes;
 import io.freshet.broker.telemetry.TelemetryApis;
 import io.freshet.broker.traffic.TrafficByTopic;
 import io.freshet.broker.transaction.TransactionParts;
 import io.freshet.broker.transaction.TransactionSettings;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.protocol.RequestHandler;
@@ -80,8 +81,9 @@ final class KafkaWiring {
     private final ApiRouter router;
     private final TrafficByTopic traffic;
     private final ClientPushes pushes;
+    private final RetentionGuards retentionGuards = new RetentionGuards();
+    private final RecordPolicies recordPolicies = new RecordPolicies();
     private @Nullable GroupCoordinator groupCoordinator;
-    private RetentionGuard retentionGuard = RetentionGuard.NONE;
 
     KafkaWiring(
             ServerConfig config,
@@ -103,9 +105,14 @@ final class KafkaWiring {
         this.topicConfigs = new TopicConfigs(brokerConfigs);
     }
 
-    /** Before {@link #start}: who may need records that retention would give up. */
-    void guardRetention(RetentionGuard guard) {
-        retentionGuard = guard;
+    /** Guards must be added before {@link #startHousekeeping}. */
+    RetentionGuards retentionGuards() {
+        return retentionGuards;
+    }
+
+    /** Policies must be added before clients are accepted. */
+    RecordPolicies recordPolicies() {
+        return recordPolicies;
     }
 
     /** The router of all APIs; complete once {@link #start} has returned. */
@@ -146,14 +153,13 @@ final class KafkaWiring {
     /** Opens every partition that this broker owns, then the coordinators over them, and waits until all can serve. Returns the partitions. */
     Partitions start(
             MetadataNode metadata, StreamStorage streams, long brokerEpoch, ObjectStore store, OpenedParts opened) {
-        SchemaPolicies schemas = new SchemaPolicies();
-        metadata.addListener(schemas);
+
         PartitionContext context = new PartitionContext(
                 runtime.clock(),
                 topicConfigs,
                 producerSettings(metadata),
                 new RejectionCounters(runtime.meters()),
-                schemas,
+                recordPolicies,
                 traffic);
         Partitions partitions = opened.add(
                 "partitions",
@@ -169,7 +175,7 @@ final class KafkaWiring {
         metadata.addListener(partitions);
         metadata.addListener(traffic);
         Waiting.on(
-                "opening partitions",
+                "Opening partitions",
                 OPEN_TIMEOUT,
                 new OpenedAll(config.nodeId(), metadata, partitions, runtime).future());
         Metrics kafkaMetrics = opened.add("kafka metrics", new Metrics());
@@ -217,7 +223,6 @@ final class KafkaWiring {
         startTelemetry(metadata, opened);
         shares.start(router, led, rights);
         new HandOverWiring(config, runtime).start(metadata, partitions, streams, brokerEpoch, moving, opened);
-        startHousekeeping(partitions, opened);
         new CleaningWiring(config, runtime)
                 .start(store, metadata, streams, brokerEpoch, partitions, topicConfigs, liveValues, opened);
         return partitions;
@@ -243,7 +248,7 @@ final class KafkaWiring {
             return lane;
         }
         LOG.warn(
-                "Topic {} names the WAL lane {}, which this broker does not run; it uses {}",
+                "Topic {} is configured with WAL lane {}, which is not enabled on this broker; using {}",
                 topic,
                 lane,
                 config.wal().defaultLane());
@@ -297,10 +302,16 @@ final class KafkaWiring {
         telemetry.register(router);
     }
 
-    private void startHousekeeping(Partitions partitions, OpenedParts opened) {
+    /** Starts retention and the expiry of idle producers. */
+    void startHousekeeping(Partitions partitions, OpenedParts opened) {
         long periodMs = config.kafka().logCleanupIntervalMs();
         Retention retention = new Retention(
-                partitions::open, topicConfigs, retentionGuard, runtime.clock(), runtime.scheduler(), runtime.meters());
+                partitions::open,
+                topicConfigs,
+                retentionGuards,
+                runtime.clock(),
+                runtime.scheduler(),
+                runtime.meters());
         retention.start(Math.min(periodMs, config.kafka().logInitialTaskDelayMs()), periodMs);
         opened.add("retention", retention);
         int expiryPeriodMs =

@@ -15,6 +15,7 @@ import io.freshet.broker.controller.QuorumApis;
 import io.freshet.broker.membership.Membership;
 import io.freshet.broker.membership.MembershipConfig;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.ClusterController.BrokerSpec;
 import io.freshet.metadata.ClusterController.ControllerSpec;
 import io.freshet.metadata.ClusterController.Endpoint;

@@ -3,6 +3,7 @@ package io.freshet.broker.server;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.mirror.MirrorStore;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;

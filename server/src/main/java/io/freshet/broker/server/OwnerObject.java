@@ -4,6 +4,7 @@ package io.freshet.broker.server;
 import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.mirror.MirrorKeys;
 import io.freshet.metadata.mirror.MirrorReading;
 import io.freshet.objectstore.ObjectStore;

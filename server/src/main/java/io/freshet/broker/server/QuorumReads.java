@@ -2,6 +2,7 @@
 package io.freshet.broker.server;
 
 import io.freshet.broker.inspect.StateSource;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.StreamState;

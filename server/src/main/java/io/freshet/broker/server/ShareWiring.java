@@ -17,6 +17,7 @@ import io.freshet.broker.share.ShareCoordination;
 import io.freshet.broker.share.ShareParts;
 import io.freshet.broker.share.StatePersister;
 import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.log.PeerSockets;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;

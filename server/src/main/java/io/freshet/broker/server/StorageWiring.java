@@ -5,6 +5,7 @@ import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStores;

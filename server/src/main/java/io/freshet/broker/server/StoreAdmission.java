@@ -13,6 +13,7 @@ import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.broker.server.StorageWiring.OpenedStore;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StoreMark;

@@ -8,6 +8,7 @@ import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.config.WalSettings;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.storage.StorageParts;

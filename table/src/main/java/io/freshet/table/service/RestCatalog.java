@@ -100,60 +100,61 @@ final class RestCatalog {
 
     Reply answer(Request request) {
         try {
-            Object answer = route(request, request.names());
+            Object answer = execute(request);
             return answer instanceof Reply reply ? reply : new Reply(200, json.writeValueAsString(answer));
         } catch (JsonProcessingException e) {
             return RestErrors.reply(
-                    json, new BadRequestException("The body cannot be understood: %s", e.getOriginalMessage()));
+                    json, new BadRequestException("Malformed request body: %s", e.getOriginalMessage()));
         } catch (RuntimeException e) {
             return RestErrors.reply(json, e);
         }
     }
 
-    private Object route(Request request, List<String> names) throws JsonProcessingException {
-        boolean isKnown = names.size() >= 2 && names.get(0).equals("v1");
-        String place = isKnown ? names.get(1) : "";
-        if (place.equals("config") && names.size() == 2) {
-            return ConfigResponse.builder()
-                    .withDefaults(clientDefaults)
-                    .withEndpoints(ENDPOINTS)
-                    .build();
-        }
-        if (place.equals("tables") && names.size() == 3 && names.get(2).equals("rename")) {
-            CatalogHandlers.renameTable(catalog, read(request, RenameTableRequest.class));
-            return NOTHING;
-        }
-        if (!place.equals("namespaces")) {
-            throw unknown(request);
-        }
-        if (names.size() == 2) {
-            return namespaces(request);
-        }
-        Namespace namespace = RESTUtil.namespaceFromQueryParam(names.get(2));
-        if (names.size() == 3) {
-            return namespace(request, namespace);
-        }
-        String part = names.get(3);
-        if (names.size() == 4) {
-            return partOf(request, namespace, part);
-        }
-        if (!part.equals("tables")) {
-            throw unknown(request);
-        }
-        TableIdentifier table = TableIdentifier.of(namespace, names.get(4));
-        if (names.size() == 5) {
-            return table(request, table);
-        }
-        if (names.size() == 6 && names.get(5).equals("metrics")) {
-            return NOTHING; // what engines tell of their scans is not kept
-        }
-        throw unknown(request);
+    private Object execute(Request request) throws JsonProcessingException {
+        return switch (request.operation()) {
+            case CONFIG ->
+                ConfigResponse.builder()
+                        .withDefaults(clientDefaults)
+                        .withEndpoints(ENDPOINTS)
+                        .build();
+            case LIST_NAMESPACES -> listNamespaces(request);
+            case CREATE_NAMESPACE ->
+                CatalogHandlers.createNamespace(namespaces, read(request, CreateNamespaceRequest.class));
+            case LOAD_NAMESPACE -> CatalogHandlers.loadNamespace(namespaces, namespace(request));
+            case NAMESPACE_EXISTS -> noContent(() -> CatalogHandlers.namespaceExists(namespaces, namespace(request)));
+            case DROP_NAMESPACE -> noContent(() -> CatalogHandlers.dropNamespace(namespaces, namespace(request)));
+            case UPDATE_NAMESPACE ->
+                CatalogHandlers.updateNamespaceProperties(
+                        namespaces, namespace(request), read(request, UpdateNamespacePropertiesRequest.class));
+            case LIST_TABLES ->
+                CatalogHandlers.listTables(catalog, namespace(request), pageToken(request), pageSize(request));
+            case CREATE_TABLE -> createTable(namespace(request), read(request, CreateTableRequest.class));
+            case REGISTER_TABLE ->
+                CatalogHandlers.registerTable(catalog, namespace(request), read(request, RegisterTableRequest.class));
+            case LOAD_TABLE -> loadTable(request);
+            case TABLE_EXISTS -> noContent(() -> CatalogHandlers.tableExists(catalog, table(request)));
+            case UPDATE_TABLE ->
+                CatalogHandlers.updateTable(catalog, table(request), read(request, UpdateTableRequest.class));
+            case DROP_TABLE -> noContent(() -> dropTable(request));
+            case RENAME_TABLE -> renameTable(read(request, RenameTableRequest.class));
+            case REPORT_METRICS -> NOTHING; // scan reports are not stored
+        };
     }
 
-    private Object namespaces(Request request) throws JsonProcessingException {
-        if (request.method().equals("POST")) {
-            return CatalogHandlers.createNamespace(namespaces, read(request, CreateNamespaceRequest.class));
-        }
+    private static Reply noContent(Runnable operation) {
+        operation.run();
+        return NOTHING;
+    }
+
+    private static Namespace namespace(Request request) {
+        return RESTUtil.namespaceFromQueryParam(request.namespace());
+    }
+
+    private static TableIdentifier table(Request request) {
+        return TableIdentifier.of(namespace(request), request.table());
+    }
+
+    private Object listNamespaces(Request request) {
         String parent = request.parameters().get("parent");
         Namespace within =
                 parent == null || parent.isEmpty() ? Namespace.empty() : RESTUtil.namespaceFromQueryParam(parent);
@@ -168,68 +169,31 @@ final class RestCatalog {
         return request.parameters().getOrDefault("pageSize", ALL_ON_ONE_PAGE);
     }
 
-    private Object namespace(Request request, Namespace namespace) {
-        switch (request.method()) {
-            case "HEAD" -> CatalogHandlers.namespaceExists(namespaces, namespace);
-            case "DELETE" -> CatalogHandlers.dropNamespace(namespaces, namespace);
-            case "GET" -> {
-                return CatalogHandlers.loadNamespace(namespaces, namespace);
-            }
-            default -> throw unknown(request);
-        }
-        return NOTHING;
+    private Object createTable(Namespace namespace, CreateTableRequest wanted) {
+        return wanted.stageCreate()
+                ? CatalogHandlers.stageTableCreate(catalog, namespace, wanted)
+                : CatalogHandlers.createTable(catalog, namespace, wanted);
     }
 
-    private Object partOf(Request request, Namespace namespace, String part) throws JsonProcessingException {
-        boolean isPost = request.method().equals("POST");
-        if (part.equals("properties") && isPost) {
-            return CatalogHandlers.updateNamespaceProperties(
-                    namespaces, namespace, read(request, UpdateNamespacePropertiesRequest.class));
-        }
-        if (part.equals("register") && isPost) {
-            return CatalogHandlers.registerTable(catalog, namespace, read(request, RegisterTableRequest.class));
-        }
-        if (!part.equals("tables")) {
-            throw unknown(request);
-        }
-        if (isPost) {
-            CreateTableRequest wanted = read(request, CreateTableRequest.class);
-            return wanted.stageCreate()
-                    ? CatalogHandlers.stageTableCreate(catalog, namespace, wanted)
-                    : CatalogHandlers.createTable(catalog, namespace, wanted);
-        }
-        return CatalogHandlers.listTables(catalog, namespace, pageToken(request), pageSize(request));
+    private Object loadTable(Request request) {
+        String snapshots = request.parameters().getOrDefault("snapshots", "all");
+        return CatalogHandlers.loadTable(
+                catalog, table(request), SnapshotMode.valueOf(snapshots.toUpperCase(Locale.ROOT)));
     }
 
-    private Object table(Request request, TableIdentifier table) throws JsonProcessingException {
-        switch (request.method()) {
-            case "GET" -> {
-                String snapshots = request.parameters().getOrDefault("snapshots", "all");
-                return CatalogHandlers.loadTable(
-                        catalog, table, SnapshotMode.valueOf(snapshots.toUpperCase(Locale.ROOT)));
-            }
-            case "POST" -> {
-                return CatalogHandlers.updateTable(catalog, table, read(request, UpdateTableRequest.class));
-            }
-            case "HEAD" -> CatalogHandlers.tableExists(catalog, table);
-            case "DELETE" -> {
-                if (Boolean.parseBoolean(request.parameters().get("purgeRequested"))) {
-                    CatalogHandlers.purgeTable(catalog, table);
-                } else {
-                    CatalogHandlers.dropTable(catalog, table);
-                }
-            }
-            default -> throw unknown(request);
+    private void dropTable(Request request) {
+        if (Boolean.parseBoolean(request.parameters().get("purgeRequested"))) {
+            CatalogHandlers.purgeTable(catalog, table(request));
+        } else {
+            CatalogHandlers.dropTable(catalog, table(request));
         }
-        return NOTHING;
+    }
+
+    private Reply renameTable(RenameTableRequest rename) {
+        return noContent(() -> CatalogHandlers.renameTable(catalog, rename));
     }
 
     private <T> T read(Request request, Class<T> type) throws JsonProcessingException {
         return json.readValue(request.body(), type);
-    }
-
-    private static RuntimeException unknown(Request request) {
-        return new UnsupportedOperationException(
-                "The catalog has no " + request.method() + " " + String.join("/", request.names()));
     }
 }

@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Threads.SchedulerThread;
+import io.freshet.common.table.CatalogOperation;
 import io.freshet.common.table.TableService.Reply;
 import io.freshet.common.table.TableService.Request;
 import io.freshet.objectstore.ObjectStore;
@@ -101,14 +102,42 @@ public final class TestRestServer implements AutoCloseable {
                 send(exchange, new Reply(401, "{\"error\": {\"message\": \"Who are you?\", \"code\": 401}}"));
                 return;
             }
+            CatalogOperation operation = operation(exchange.getRequestMethod(), names);
             Reply reply = catalog.answer(new Request(
-                    exchange.getRequestMethod(),
-                    names,
+                    operation,
+                    names.size() > 2 ? names.get(2) : "",
+                    names.size() > 4 ? names.get(4) : "",
                     parameters(exchange.getRequestURI().getRawQuery()),
                     body));
-            boolean isCommit = exchange.getRequestMethod().equals("POST") && names.size() == 5;
+            boolean isCommit = operation == CatalogOperation.UPDATE_TABLE;
             send(exchange, isCommit && isAnswerLost.getAsBoolean() ? new Reply(502, "") : reply);
         }
+    }
+
+    private static CatalogOperation operation(String method, List<String> names) {
+        String route = method + " "
+                + String.join("/", names)
+                        .replaceFirst("^v1/namespaces/[^/]+", "NS")
+                        .replaceFirst("^NS/tables/[^/]+", "TABLE");
+        return switch (route) {
+            case "GET v1/config" -> CatalogOperation.CONFIG;
+            case "GET v1/namespaces" -> CatalogOperation.LIST_NAMESPACES;
+            case "POST v1/namespaces" -> CatalogOperation.CREATE_NAMESPACE;
+            case "GET NS" -> CatalogOperation.LOAD_NAMESPACE;
+            case "HEAD NS" -> CatalogOperation.NAMESPACE_EXISTS;
+            case "DELETE NS" -> CatalogOperation.DROP_NAMESPACE;
+            case "POST NS/properties" -> CatalogOperation.UPDATE_NAMESPACE;
+            case "POST NS/register" -> CatalogOperation.REGISTER_TABLE;
+            case "GET NS/tables" -> CatalogOperation.LIST_TABLES;
+            case "POST NS/tables" -> CatalogOperation.CREATE_TABLE;
+            case "GET TABLE" -> CatalogOperation.LOAD_TABLE;
+            case "HEAD TABLE" -> CatalogOperation.TABLE_EXISTS;
+            case "POST TABLE" -> CatalogOperation.UPDATE_TABLE;
+            case "DELETE TABLE" -> CatalogOperation.DROP_TABLE;
+            case "POST TABLE/metrics" -> CatalogOperation.REPORT_METRICS;
+            case "POST v1/tables/rename" -> CatalogOperation.RENAME_TABLE;
+            default -> throw new IllegalArgumentException("Unexpected request " + route);
+        };
     }
 
     private static Map<String, String> parameters(String query) {

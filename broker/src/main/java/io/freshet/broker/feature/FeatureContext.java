@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.feature;
+
+import io.freshet.broker.api.ApiRouter;
+import io.freshet.broker.api.Rights;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.http.HttpRoutes;
+import io.freshet.broker.lag.GroupLags;
+import io.freshet.broker.partition.Partitions;
+import io.freshet.broker.partition.RecordPolicies;
+import io.freshet.broker.peers.Peers;
+import io.freshet.broker.peers.QuestionRouter;
+import io.freshet.broker.retention.RetentionGuards;
+import io.freshet.broker.traffic.TrafficByTopic;
+import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.Scheduler;
+import io.freshet.metadata.MetadataNode;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.storage.internals.log.LogConfig;
+
+/** What a broker offers to a {@link Feature}. The server owns all of it and closes it after the features. */
+public record FeatureContext(
+        ServerConfig config,
+        Services services,
+        MetadataNode metadata,
+        Topics topics,
+        Endpoints endpoints,
+        Cluster cluster) {
+
+    /** Time, randomness and metrics of this process. */
+    public record Services(Clock clock, Scheduler scheduler, Randomness randomness, MeterRegistry meters) {}
+
+    /**
+     * The partitions that this broker leads.
+     *
+     * @param configs the current configuration of a topic, by name
+     * @param retentionGuards where a feature holds back retention of records that it still needs
+     * @param recordPolicies where a feature validates produced records
+     */
+    public record Topics(
+            Partitions partitions,
+            Function<String, LogConfig> configs,
+            TrafficByTopic traffic,
+            GroupLags lags,
+            RetentionGuards retentionGuards,
+            RecordPolicies recordPolicies) {}
+
+    /**
+     * Where a feature serves requests.
+     *
+     * @param rights the authorizer, for handlers of Kafka APIs
+     * @param questions requests from other brokers
+     */
+    public record Endpoints(ApiRouter kafka, Rights rights, HttpRoutes http, QuestionRouter questions) {}
+
+    /**
+     * How a feature reaches the other brokers.
+     *
+     * @param clientSettings current settings for a Kafka client that authenticates as this broker
+     */
+    public record Cluster(Peers peers, Supplier<Map<String, Object>> clientSettings) {}
+}

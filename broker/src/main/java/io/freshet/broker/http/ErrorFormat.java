@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.http;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.console.WebReply;
+import io.freshet.console.WebRequest;
+import java.util.Map;
+import org.apache.kafka.common.errors.AuthorizerNotReadyException;
+import org.slf4j.LoggerFactory;
+
+/** The body of error responses. The status for each {@link ErrorKind} is the same on all routes. */
+@FunctionalInterface
+public interface ErrorFormat {
+    /** {@code {"error": message}}. */
+    ErrorFormat JSON = (status, message) -> HttpRoutes.json(status, Map.of("error", message));
+
+    WebReply reply(int status, String message);
+
+    /** The response to a request that failed. An internal error is logged, and its details are not returned. */
+    default WebReply replyTo(WebRequest request, Throwable error) {
+        if (FreshetException.unwrap(error) instanceof AuthorizerNotReadyException) {
+            return reply(503, "ACLs are still loading; retry");
+        }
+        FreshetException failure = FreshetException.of(error);
+        if (failure.kind() == ErrorKind.INTERNAL) {
+            LoggerFactory.getLogger(ErrorFormat.class)
+                    .error("HTTP {} {} failed", request.method(), request.path().replaceAll("\\p{Cntrl}", "?"), error);
+            return reply(500, "Internal error; see the server log");
+        }
+        return reply(status(failure.kind()), String.valueOf(failure.getMessage()));
+    }
+
+    private static int status(ErrorKind kind) {
+        return switch (kind) {
+            case INVALID -> 400;
+            case DENIED -> 403;
+            case MISSING -> 404;
+            case UNAVAILABLE, THROTTLED, INDETERMINATE -> 503;
+            case FENCED, CORRUPT, INTERNAL -> 500;
+        };
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.http;
+
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * What the caller of an HTTP route must have. {@link HttpGate} enforces it before the route's handler is called. Handlers that list resources
+ * also filter them through the {@link Viewer}.
+ */
+public record Permission(Authentication authentication, Check check) {
+    private static final Check NOTHING = call -> {};
+
+    /** Any caller; credentials are verified if there are any. */
+    public static final Permission ANYONE = new Permission(Authentication.OPTIONAL, NOTHING);
+
+    /** Any authenticated user. */
+    public static final Permission AUTHENTICATED = of(NOTHING);
+
+    /** {@code Describe} on the cluster. */
+    public static final Permission DESCRIBE_CLUSTER = cluster(AclOperation.DESCRIBE);
+
+    /** Any caller, or {@code Describe} on the cluster with {@code http.login=all}. */
+    public static final Permission METRICS = new Permission(Authentication.METRICS, DESCRIBE_CLUSTER.check);
+
+    /** When a caller must authenticate, on a listener that authenticates at all. */
+    public enum Authentication {
+        OPTIONAL,
+        /** Only with {@code http.login=all}. */
+        METRICS,
+        REQUIRED
+    }
+
+    /** The authorization of a parsed request. It also runs where the listener does not authenticate. Must not block. */
+    @FunctionalInterface
+    public interface Check {
+        /** @throws io.freshet.common.FreshetException DENIED, or INVALID if the request does not identify its resource */
+        void require(HttpCall call);
+    }
+
+    /** An authenticated user who passes {@code check}. */
+    public static Permission of(Check check) {
+        return new Permission(Authentication.REQUIRED, check);
+    }
+
+    /** {@code operation} on the cluster. */
+    public static Permission cluster(AclOperation operation) {
+        return of(call -> call.viewer().requireCluster(operation));
+    }
+
+    /** {@code operation} on the topic in the path variable {@code {topic}}. */
+    public static Permission topic(AclOperation operation) {
+        return of(call -> call.viewer().require(operation, ResourceType.TOPIC, call.variable("topic")));
+    }
+
+    /** {@code operation} on the group in the path variable {@code {group}}. */
+    public static Permission group(AclOperation operation) {
+        return of(call -> call.viewer().require(operation, ResourceType.GROUP, call.variable("group")));
+    }
+
+    /** An authenticated user who passes this check and then that of {@code other}. */
+    public Permission and(Permission other) {
+        return of(call -> {
+            check.require(call);
+            other.check.require(call);
+        });
+    }
+}

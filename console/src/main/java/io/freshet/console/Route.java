@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.console;
+
+import java.util.Set;
+
+/**
+ * One operation of the HTTP listener: which requests it serves, who may call it, and its handler.
+ *
+ * @param methods in upper case
+ * @param template the path; {@code {name}} matches one segment, and a last segment {@code *} matches any number of segments
+ * @param gate decides on each request before the handler is called
+ */
+public record Route(Set<String> methods, String template, WebGate gate, Options options, WebRoute handler) {
+    /** The methods of a route that only reads. */
+    public static final Set<String> READ_METHODS = Set.of("GET", "HEAD");
+
+    public Route {
+        methods = Set.copyOf(methods);
+    }
+
+    /**
+     * @param maxBodyBytes a larger body is rejected with 413
+     * @param acceptsAnyHost whether {@link SiteCheck} is skipped: probes and scrapers use host names that this server does not know
+     */
+    public record Options(int maxBodyBytes, boolean acceptsAnyHost) {
+        /** The largest body that any route can accept. */
+        public static final int MAX_BODY_BYTES = 4 << 20;
+
+        public static final Options DEFAULT = new Options(1024, false);
+        public static final Options ANY_HOST = new Options(DEFAULT.maxBodyBytes, true);
+
+        public Options {
+            if (maxBodyBytes > MAX_BODY_BYTES) {
+                throw new IllegalArgumentException(
+                        "The body limit " + maxBodyBytes + " exceeds the maximum of " + MAX_BODY_BYTES + " bytes");
+            }
+        }
+    }
+
+    /** A read-only route that holds no cluster data and is served to everybody. */
+    static Route open(String template, WebRoute handler) {
+        return new Route(READ_METHODS, template, WebGate.OPEN, Options.ANY_HOST, handler);
+    }
+}

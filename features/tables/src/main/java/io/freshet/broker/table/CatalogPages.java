@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.table;
+
+import static io.freshet.broker.http.Permission.AUTHENTICATED;
+import static io.freshet.common.table.CatalogOperation.CONFIG;
+import static io.freshet.common.table.CatalogOperation.CREATE_NAMESPACE;
+import static io.freshet.common.table.CatalogOperation.CREATE_TABLE;
+import static io.freshet.common.table.CatalogOperation.DROP_NAMESPACE;
+import static io.freshet.common.table.CatalogOperation.DROP_TABLE;
+import static io.freshet.common.table.CatalogOperation.LIST_NAMESPACES;
+import static io.freshet.common.table.CatalogOperation.LIST_TABLES;
+import static io.freshet.common.table.CatalogOperation.LOAD_NAMESPACE;
+import static io.freshet.common.table.CatalogOperation.LOAD_TABLE;
+import static io.freshet.common.table.CatalogOperation.NAMESPACE_EXISTS;
+import static io.freshet.common.table.CatalogOperation.REGISTER_TABLE;
+import static io.freshet.common.table.CatalogOperation.RENAME_TABLE;
+import static io.freshet.common.table.CatalogOperation.REPORT_METRICS;
+import static io.freshet.common.table.CatalogOperation.TABLE_EXISTS;
+import static io.freshet.common.table.CatalogOperation.UPDATE_NAMESPACE;
+import static io.freshet.common.table.CatalogOperation.UPDATE_TABLE;
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.CREATE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+
+import io.freshet.broker.http.HttpCall;
+import io.freshet.broker.http.HttpRoutes;
+import io.freshet.common.table.CatalogOperation;
+import io.freshet.common.table.TableService;
+import io.freshet.console.Route;
+import io.freshet.console.WebReply;
+import io.freshet.console.WebRequest;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The routes of Iceberg's REST catalog protocol. The route alone selects both the permission and the operation that is executed. */
+record CatalogPages(LazyTableService service, CatalogRights rights) {
+    private static final String V1 = "/iceberg/v1";
+    private static final String NAMESPACE = V1 + "/namespaces/{namespace}";
+    private static final String TABLE = NAMESPACE + "/tables/{table}";
+    private static final Set<String> GET = Set.of("GET");
+    private static final Set<String> HEAD = Set.of("HEAD");
+
+    void addTo(HttpRoutes http) {
+        HttpRoutes routes = http.withBodyLimit(Route.Options.MAX_BODY_BYTES).withErrorFormat(CatalogPages::error);
+        routes.get(V1 + "/config", AUTHENTICATED, run(CONFIG));
+        routes.get(V1 + "/namespaces", AUTHENTICATED, run(LIST_NAMESPACES));
+        routes.post(V1 + "/namespaces", rights.onCluster(CREATE), run(CREATE_NAMESPACE));
+        routes.add(GET, NAMESPACE, AUTHENTICATED, run(LOAD_NAMESPACE));
+        routes.add(HEAD, NAMESPACE, AUTHENTICATED, run(NAMESPACE_EXISTS));
+        routes.delete(NAMESPACE, rights.onCluster(ALTER), run(DROP_NAMESPACE));
+        routes.post(NAMESPACE + "/properties", rights.onCluster(ALTER), run(UPDATE_NAMESPACE));
+        // A table can be registered with the files of any other table, so this is for operators.
+        routes.post(NAMESPACE + "/register", rights.onCluster(ALTER), run(REGISTER_TABLE));
+        routes.get(NAMESPACE + "/tables", AUTHENTICATED, this::listVisibleTables);
+        routes.post(NAMESPACE + "/tables", rights.toCreate(), run(CREATE_TABLE));
+        routes.add(GET, TABLE, rights.onTable(READ), run(LOAD_TABLE));
+        routes.add(HEAD, TABLE, rights.onTable(DESCRIBE), run(TABLE_EXISTS));
+        routes.post(TABLE, rights.toCommit(), run(UPDATE_TABLE));
+        routes.delete(TABLE, rights.toDrop(), run(DROP_TABLE));
+        routes.post(TABLE + "/metrics", AUTHENTICATED, run(REPORT_METRICS));
+        routes.post(V1 + "/tables/rename", rights.toRename(), run(RENAME_TABLE));
+        routes.add(Set.of("GET", "HEAD", "POST", "DELETE"), "/iceberg/*", AUTHENTICATED, CatalogPages::unsupported);
+    }
+
+    private HttpRoutes.Handler run(CatalogOperation operation) {
+        return call -> execute(operation, call.request())
+                .thenApply(reply -> reply.json().isEmpty()
+                        ? WebReply.empty(reply.status())
+                        : WebReply.json(reply.status(), reply.json()));
+    }
+
+    private CompletableFuture<WebReply> listVisibleTables(HttpCall call) {
+        return execute(LIST_TABLES, call.request())
+                .thenApply(reply -> WebReply.json(reply.status(), rights.visibleTables(call.viewer(), reply.json())));
+    }
+
+    private CompletableFuture<TableService.Reply> execute(CatalogOperation operation, WebRequest request) {
+        return service.ask(running -> running.answer(new TableService.Request(
+                operation,
+                request.variables().getOrDefault("namespace", ""),
+                request.variables().getOrDefault("table", ""),
+                request.parameters(),
+                request.text())));
+    }
+
+    /** Iceberg's clients expect 406 for parts of the protocol that a catalog does not implement, such as views. */
+    private static CompletableFuture<WebReply> unsupported(HttpCall call) {
+        String message = "The catalog does not support " + call.request().method() + " "
+                + call.request().path();
+        return CompletableFuture.completedFuture(error(406, "UnsupportedOperationException", message));
+    }
+
+    /** Only the catalog itself may respond with 404, because clients take it to mean that the table does not exist. */
+    private static WebReply error(int status, String message) {
+        return error(status == 404 ? 500 : status, "FreshetException", message);
+    }
+
+    private static WebReply error(int status, String type, String message) {
+        return HttpRoutes.json(status, Map.of("error", Map.of("message", message, "type", type, "code", status)));
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.table;
+
+import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.feature.FeatureContext;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Waiting;
+import io.freshet.common.table.TableEngine;
+import io.freshet.common.table.TableEngines;
+import io.freshet.common.table.TableHost;
+import io.freshet.common.table.TableService;
+import io.freshet.common.table.TopicTable;
+import io.freshet.metadata.MetadataNode;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the {@link TableService} on first use, on its own thread, so that a broker without tables loads none of Iceberg. Thread-safe. */
+final class LazyTableService implements AutoCloseable {
+    private static final int MAX_QUEUED_CALLS = 1_000;
+    private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+
+    private final FeatureContext context;
+    private final ExecutorService starter = Threads.pool("freshet-table-start", 1, MAX_QUEUED_CALLS);
+
+    /** Confined to the starter's thread. */
+    private @Nullable TableService service;
+
+    LazyTableService(FeatureContext context) {
+        this.context = context;
+    }
+
+    /** Calls the service, after starting it if necessary. Does not block. */
+    <T> CompletableFuture<T> ask(Function<TableService, CompletableFuture<T>> call) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            starter.execute(() -> {
+                try {
+                    call.apply(running()).whenComplete((value, error) -> {
+                        if (error == null) {
+                            result.complete(value);
+                        } else {
+                            result.completeExceptionally(FreshetException.of(error));
+                        }
+                    });
+                } catch (RuntimeException e) {
+                    result.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            result.completeExceptionally(new FreshetException(
+                    ErrorKind.UNAVAILABLE, "The table service is overloaded or shutting down; retry", e));
+        }
+        return result;
+    }
+
+    private TableService running() {
+        if (service == null) {
+            ServerConfig config = context.config();
+            service = TableEngines.get()
+                    .start(
+                            host(),
+                            config.kafka().getBoolean(FreshetKeys.TABLE_WRITER_PROCESS)
+                                    ? TableEngine.Writing.IN_OWN_PROCESS
+                                    : TableEngine.Writing.IN_THIS_PROCESS,
+                            config.kafka().getLong(FreshetKeys.TABLE_MAINTENANCE_INTERVAL_MS));
+        }
+        return service;
+    }
+
+    private TableHost host() {
+        ServerConfig config = context.config();
+        String warehouse = config.kafka().getString(FreshetKeys.TABLE_WAREHOUSE_URI);
+        FeatureContext.Services services = context.services();
+        return new TableHost(
+                warehouse.isEmpty() ? config.storageUri() : warehouse,
+                new QuorumCatalogStore(context.metadata()),
+                config.tableCatalog(),
+                this::isWanted,
+                context.cluster().clientSettings(),
+                services.clock(),
+                services.scheduler(),
+                services.randomness(),
+                services.meters());
+    }
+
+    /** Catches up with the quorum first: a user who has deleted a topic may drop its table, which must not be created again. */
+    private boolean isWanted(TopicTable table) {
+        MetadataNode metadata = context.metadata();
+        Waiting.on(
+                "Reading topics from the metadata quorum",
+                QUORUM_TIMEOUT,
+                metadata.controller().barrier());
+        return TableTopics.in(metadata.image(), table.topic())
+                .filter(now ->
+                        now.topicId().equals(table.topicId()) && now.tableName().equals(table.tableName()))
+                .isPresent();
+    }
+
+    @Override
+    public void close() {
+        starter.execute(() -> {
+            if (service != null) {
+                service.close();
+            }
+        });
+        Threads.stop(starter, STOP_TIMEOUT);
+    }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.table;
+
+import io.freshet.broker.config.TableKeys;
+import io.freshet.broker.partition.RecordPolicy;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.table.SchemaChecks;
+import io.freshet.common.table.SchemaChecks.Rule;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MutableRecordBatch;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.requests.ProduceResponse.RecordError;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.apache.kafka.storage.internals.log.RecordValidationException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses records whose schemas are not those of the topic. A schema that this broker has not seen yet is asked for in the background, and the
+ * producer sends the batch again, as its client does by itself.
+ *
+ * @param key rule for keys, and {@code value}, for values; null if they have no schemas
+ */
+record SchemaPolicy(
+        SchemaChecks checks, @Nullable Rule key, @Nullable Rule value) implements RecordPolicy {
+    /** A batch may have millions, and the answer names each. */
+    private static final int MAX_ERRORS = 100;
+
+    @Override
+    public void require(MemoryRecords records) {
+        List<RecordError> errors = new ArrayList<>();
+        for (MutableRecordBatch batch : records.batches()) {
+            int index = 0;
+            try (CloseableIterator<Record> all = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
+                while (all.hasNext() && errors.size() < MAX_ERRORS) {
+                    Record record = all.next();
+                    String problem = problem("key", key, record.key());
+                    problem = problem == null ? problem("value", value, record.value()) : problem;
+                    if (problem != null) {
+                        errors.add(new RecordError(index, problem));
+                    }
+                    index++;
+                }
+            }
+        }
+        if (!errors.isEmpty()) {
+            RecordError first = errors.get(0);
+            throw new RecordValidationException(
+                    new InvalidRecordException("Record " + first.batchIndex + " of the batch: " + first.message),
+                    errors);
+        }
+    }
+
+    private @Nullable String problem(String part, @Nullable Rule rule, @Nullable ByteBuffer bytes) {
+        if (rule == null || bytes == null) {
+            return null;
+        }
+        String problem;
+        try {
+            problem = checks.problem(rule, bytes);
+        } catch (FreshetException e) {
+            if (e.kind() == ErrorKind.UNAVAILABLE) {
+                throw new TimeoutException(e.getMessage(), e);
+            }
+            throw e;
+        }
+        return problem == null
+                ? null
+                : "its " + part + " is rejected by " + TableKeys.SCHEMA_POLICY + ". " + problem
+                        + ". Use a schema registry serializer, and register the schema under the subject "
+                        + rule.subject();
+    }
+}

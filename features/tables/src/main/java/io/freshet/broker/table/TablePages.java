@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.table;
+
+import io.freshet.broker.http.HttpCall;
+import io.freshet.broker.http.HttpRoutes;
+import io.freshet.broker.http.Permission;
+import io.freshet.broker.lag.GroupLag;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.table.TableDetails;
+import io.freshet.common.table.TableState;
+import io.freshet.common.table.TopicTable;
+import io.freshet.console.WebReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+
+/** {@code /api/tables}: how the tables of topics are, and {@code /api/tables/TOPIC}: what one of them holds. */
+record TablePages(TableTopics topics, LazyTableService running, Lag lag) {
+    /** Tells how far a table is behind its topic that has published these offsets. */
+    @FunctionalInterface
+    interface Lag {
+        CompletableFuture<GroupLag> of(TopicTable table, Map<Integer, Long> published);
+    }
+
+    /**
+     * A table and how late it is.
+     *
+     * @param waiting records of the topic that are not in it yet
+     * @param behindMs age of the oldest of them; 0 if there is none, −1 if not known
+     */
+    record Row(
+            String topic,
+            String table,
+            String location,
+            String status,
+            String reason,
+            long rows,
+            long committedAtMs,
+            long waiting,
+            long behindMs) {}
+
+    /** One table. */
+    record Page(Row summary, TableDetails details) {}
+
+    void addTo(HttpRoutes routes) {
+        routes.get("/api/tables", Permission.AUTHENTICATED, call -> json(list(call)));
+        routes.get(
+                "/api/tables/{topic}",
+                Permission.topic(AclOperation.DESCRIBE),
+                call -> json(one(call.variable("topic"))));
+    }
+
+    private static CompletableFuture<WebReply> json(CompletableFuture<?> result) {
+        return result.thenApply(value -> HttpRoutes.json(200, value));
+    }
+
+    private CompletableFuture<?> list(HttpCall call) {
+        List<TopicTable> seen = topics.all().stream()
+                .filter(table -> call.viewer().seesTopic(table.topic()))
+                .toList();
+        if (seen.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        CompletableFuture<List<TableState>> states = running.ask(service -> service.states(seen));
+        return "lag".equals(call.parameters().get("with")) ? states.thenCompose(found -> rows(seen, found)) : states;
+    }
+
+    private CompletableFuture<List<Row>> rows(List<TopicTable> tables, List<TableState> states) {
+        List<CompletableFuture<Row>> rows = new ArrayList<>();
+        for (int i = 0; i < tables.size(); i++) {
+            rows.add(row(tables.get(i), states.get(i)));
+        }
+        return CompletableFuture.allOf(rows.toArray(CompletableFuture[]::new))
+                .thenApply(done -> rows.stream().map(CompletableFuture::join).toList());
+    }
+
+    private CompletableFuture<Row> row(TopicTable table, TableState state) {
+        return running.ask(service -> service.publishedOffsets(table))
+                .thenCompose(published -> lag.of(table, published))
+                .handle((behind, error) -> new Row(
+                        state.topic(),
+                        state.table(),
+                        state.location(),
+                        state.status(),
+                        state.reason(),
+                        state.rows(),
+                        state.committedAtMs(),
+                        error == null ? behind.records() : GroupLag.UNKNOWN,
+                        error == null ? behind.behindMs() : GroupLag.UNKNOWN));
+    }
+
+    private CompletableFuture<Page> one(String topic) {
+        TopicTable table = topics.find(topic)
+                .orElseThrow(() -> new FreshetException(
+                        ErrorKind.MISSING, "Topic " + topic + " has no table; set table.enable=true to create one"));
+        return running.ask(service -> service.states(List.of(table)))
+                .thenCompose(states -> row(table, states.get(0)))
+                .thenCombine(running.ask(service -> service.details(table)), Page::new);
+    }
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.table;
+
+import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.feature.Feature;
+import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.lag.GroupLag;
+import io.freshet.common.FreshetException;
+import io.freshet.common.table.TopicTable;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.image.TopicImage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Publishes topics as Iceberg tables and serves their catalog. Thread-safe. */
+public final class TablesFeature implements Feature {
+    private static final Logger LOG = LoggerFactory.getLogger(TablesFeature.class);
+    private static final long TRANSIENT_RETRY_MS = 5_000;
+
+    /** For errors that an operator has to fix. */
+    private static final long PERMANENT_RETRY_MS = 60_000;
+
+    private final FeatureContext context;
+    private final TableTopics topics;
+    private final LazyTableService service;
+
+    /** The tables that this broker publishes; guarded by this object's lock, as is the next field. */
+    private List<TopicTable> assigned = List.of();
+
+    private boolean isServing;
+
+    private TablesFeature(FeatureContext context) {
+        this.context = context;
+        this.topics = new TableTopics(context.config().nodeId(), this::assign);
+        this.service = new LazyTableService(context);
+    }
+
+    public static Feature start(FeatureContext context) {
+        TablesFeature tables = new TablesFeature(context);
+        SchemaPolicies schemas = new SchemaPolicies();
+        context.metadata().addListener(schemas);
+        context.metadata().addListener(tables.topics);
+        context.topics().recordPolicies().add(schemas);
+        context.topics()
+                .retentionGuards()
+                .add(new UnpublishedRecords(
+                        tables.topics, table -> tables.service.ask(running -> running.publishedOffsets(table))));
+        return tables;
+    }
+
+    /** Table writers read through a Kafka client, so they start only now. */
+    @Override
+    public synchronized void onServing() {
+        isServing = true;
+        new TablePages(topics, service, this::lag).addTo(context.endpoints().http());
+        new CatalogPages(service, new CatalogRights(topics, catalogAccess(context.config())))
+                .addTo(context.endpoints().http());
+        if (!assigned.isEmpty()) {
+            publish(assigned);
+        }
+    }
+
+    private static CatalogRights.Access catalogAccess(ServerConfig config) {
+        return switch (config.kafka().getString(FreshetKeys.TABLE_CATALOG_ACCESS)) {
+            case "write" -> CatalogRights.Access.WRITE;
+            case "auto" ->
+                config.isHttpForThisMachine()
+                        ? CatalogRights.Access.WRITE
+                        : CatalogRights.Access.WRITE_IF_AUTHENTICATED;
+            default -> CatalogRights.Access.READ;
+        };
+    }
+
+    /** A partition that has no rows in the table counts from offset 0. */
+    private CompletableFuture<GroupLag> lag(TopicTable table, Map<Integer, Long> published) {
+        TopicImage topic = context.metadata().image().topics().getTopic(table.topic());
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        if (topic != null) {
+            for (int partition : topic.partitions().keySet()) {
+                offsets.put(new TopicPartition(table.topic(), partition), published.getOrDefault(partition, 0L));
+            }
+        }
+        return context.topics().lags().behind(table.topic(), offsets);
+    }
+
+    private synchronized void assign(List<TopicTable> tables) {
+        assigned = tables;
+        publish(tables);
+    }
+
+    /** Retries until it succeeds or the assignment changes. */
+    private synchronized void publish(List<TopicTable> tables) {
+        if (!isServing || !assigned.equals(tables)) {
+            return;
+        }
+        service.ask(running -> {
+                    running.publish(tables);
+                    return CompletableFuture.completedFuture(true);
+                })
+                .whenComplete((done, error) -> {
+                    if (error != null) {
+                        retry(tables, FreshetException.of(error));
+                    }
+                });
+    }
+
+    private void retry(List<TopicTable> tables, FreshetException error) {
+        long delayMs = error.kind().isRetriable() ? TRANSIENT_RETRY_MS : PERMANENT_RETRY_MS;
+        LOG.error(
+                "Failed to start publishing the tables of {}; retrying in {} ms: {}",
+                tables.stream().map(TopicTable::topic).toList(),
+                delayMs,
+                error.getMessage());
+        context.services().scheduler().schedule(delayMs, () -> publish(tables));
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            isServing = false;
+        }
+        service.close();
+    }
+}

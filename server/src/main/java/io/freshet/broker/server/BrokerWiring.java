@@ -1,0 +1,320 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.server;
+
+import io.freshet.broker.authentication.ListenerSecurities;
+import io.freshet.broker.authentication.LoginTokens;
+import io.freshet.broker.authentication.PasswordLogins;
+import io.freshet.broker.authentication.PeerConnections;
+import io.freshet.broker.authentication.ScramUsers;
+import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.http.LoginPage;
+import io.freshet.broker.inspect.BalanceQueries;
+import io.freshet.broker.inspect.StoragePages;
+import io.freshet.broker.inspect.StorageQueries;
+import io.freshet.broker.lag.GroupLags;
+import io.freshet.broker.load.LoadReporter;
+import io.freshet.broker.membership.Membership;
+import io.freshet.broker.metrics.QuorumSeries;
+import io.freshet.broker.metrics.RequestTimeSeries;
+import io.freshet.broker.partition.Ownership;
+import io.freshet.broker.partition.Partitions;
+import io.freshet.broker.peers.QuestionApi;
+import io.freshet.broker.peers.QuestionRouter;
+import io.freshet.broker.quota.ConnectionQuotas;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Waiting;
+import io.freshet.common.stream.StoreMark;
+import io.freshet.console.ConsoleServer;
+import io.freshet.metadata.MetadataFormat;
+import io.freshet.metadata.MetadataNode;
+import io.freshet.metadata.MetadataNodes;
+import io.freshet.metadata.QuorumNode;
+import io.freshet.metadata.WalLanes;
+import io.freshet.metadata.mirror.MirrorSettings;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.protocol.KafkaServer;
+import io.freshet.protocol.ReservedPorts;
+import io.freshet.storage.StreamStorage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the parts of a broker in stages: metadata, storage, partitions, features, clients. Every part is added to {@link OpenedParts},
+ * which closes them in reverse order. Used once, by the thread that starts the server.
+ */
+final class BrokerWiring {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerWiring.class);
+    private static final Duration LAST_UPLOAD_TIMEOUT = Duration.ofSeconds(20);
+    private static final int MAX_QUEUED_STORAGE_REQUESTS = 64;
+
+    private final ServerConfig config;
+    private final Runtime runtime;
+    private final WalDevices walDevices;
+    private final Readiness readiness;
+    private final EndOfService endOfService;
+    private final OpenedParts opened;
+    private final StorageWiring storageWiring;
+    private final NetworkWiring networkWiring;
+
+    /** A broker that serves clients. */
+    record Wired(
+            MetadataNode metadata,
+            ObjectStore store,
+            KafkaServer network,
+            Optional<ConsoleServer> console,
+            String origin,
+            long brokerEpoch,
+            Membership membership) {}
+
+    /** How clients authenticate. */
+    private record Security(LoginTokens tokens, ScramUsers users, ListenerSecurities listeners) {}
+
+    /** The metadata of the cluster, and the object store that belongs to it. */
+    private record Quorum(MetadataWiring wiring, QuorumNode node, ObjectStore store, StoreMark mark) {}
+
+    /** This broker's registration with the quorum. */
+    private record Registration(long brokerEpoch, Membership membership, ReservedPorts ports, WalLanes lanes) {}
+
+    BrokerWiring(
+            ServerConfig config,
+            Runtime runtime,
+            WalDevices walDevices,
+            Readiness readiness,
+            EndOfService endOfService,
+            OpenedParts opened) {
+        this.config = config;
+        this.runtime = runtime;
+        this.walDevices = walDevices;
+        this.readiness = readiness;
+        this.endOfService = endOfService;
+        this.opened = opened;
+        this.storageWiring = new StorageWiring(config, runtime);
+        this.networkWiring = new NetworkWiring(config, runtime);
+    }
+
+    Wired wire(boolean mayFormat) {
+        MetadataNodes.loadAhead();
+        MetadataHome home = new MetadataHome(config, runtime);
+        home.requireUsable(mayFormat);
+        Early<StorageWiring.OpenedStore> earlyStore = Early.start("freshet-start-store", storageWiring::openStore);
+        opened.add("object store of a failed start", earlyStore);
+        HttpWiring http = HttpWiring.start(config, runtime, readiness, opened);
+        Security security = openSecurity();
+        WalWiring wal = new WalWiring(config, runtime, walDevices);
+        BlockWalStart blockWal = opened.add("WAL of a failed start", new BlockWalStart(config, runtime, walDevices));
+
+        Quorum quorum = loadMetadata(home, earlyStore, mayFormat);
+        http.metrics().add(QuorumSeries.of(quorum.node));
+        authenticate(security, quorum, http);
+        Registration registration = register(quorum, security, blockWal);
+        String bootstrap = networkWiring.bootstrap(registration.ports.byListener());
+        new LoginPage(http.gate(), config.nodeId(), bootstrap).addTo(http.routes());
+        StreamStorage streams = recoverStorage(quorum, registration, wal, blockWal);
+
+        KafkaWiring kafka = new KafkaWiring(
+                config,
+                runtime,
+                quorum.wiring.brokerConfigs(),
+                registration.membership.lease(),
+                quorum.wiring.rights(),
+                security.tokens);
+        FeatureContext context = openPartitions(quorum, registration, streams, kafka, http);
+        serveInspection(context, quorum.node, wal, bootstrap);
+        Features features = opened.add("features of a failed start", new Features());
+        features.start(context);
+        kafka.startHousekeeping(context.topics().partitions(), opened);
+
+        KafkaServer network = acceptClients(quorum, registration, kafka, http);
+        new ConsoleWiring(context, quorum.wiring, readiness::notReadyReasons, network::clients, bootstrap)
+                .start(opened);
+        opened.add("features", features).onServing();
+        watchForFailures(quorum, registration, wal);
+        http.complete();
+        readiness.ready(() -> problems(streams, wal));
+        return new Wired(
+                quorum.node,
+                quorum.store,
+                network,
+                http.listener(),
+                home.origin(),
+                registration.brokerEpoch,
+                registration.membership);
+    }
+
+    private Security openSecurity() {
+        LoginTokens tokens = new LoginTokens(config.kafka(), runtime.clock());
+        ScramUsers users = new ScramUsers(tokens);
+        ListenerSecurities listeners = opened.add(
+                "listener security",
+                ListenerSecurities.open(config.kafka(), config.clientListeners(), users, runtime.clock()));
+        PeerConnections.to(config.brokerPeers(), config.kafka()).close(); // fails now if it is misconfigured
+        return new Security(tokens, users, listeners);
+    }
+
+    private Quorum loadMetadata(MetadataHome home, Early<StorageWiring.OpenedStore> earlyStore, boolean mayFormat) {
+        MetadataWiring wiring = new MetadataWiring(config, runtime);
+        readiness.phase("checking the object store");
+        StorageWiring.OpenedStore found = opened.add("object store", earlyStore.take());
+        StoreAdmission admission = new StoreAdmission(config, runtime, storageWiring, found);
+        Optional<MirrorSettings> mirror = home.prepare(found.store(), admission, mayFormat);
+        readiness.phase("replaying the metadata log");
+        QuorumNode node = wiring.start(mirror, opened);
+        return new Quorum(wiring, node, found.store(), admission.admit(node));
+    }
+
+    private void authenticate(Security security, Quorum quorum, HttpWiring http) {
+        security.users.follow(() -> quorum.node.image().scram());
+        quorum.node.addListener(security.tokens);
+        http.serve(PasswordLogins.of(security.listeners, config.clientListeners()), quorum.wiring.rights());
+        quorum.node.addListener(http.gate());
+    }
+
+    private Registration register(Quorum quorum, Security security, BlockWalStart blockWal) {
+        readiness.phase("registering the broker");
+        ReservedPorts ports = opened.add("reserved ports", networkWiring.reservePorts(security.listeners));
+        WalLanes lanes = blockWal.claim(quorum.node).in(quorum.mark);
+        long brokerEpoch =
+                quorum.wiring.register(quorum.node, ports.byListener(), lanes).brokerEpoch();
+        Membership membership = opened.add("membership", quorum.wiring.membership(quorum.node));
+        endOfService.watchMembership(membership);
+        membership.start(brokerEpoch);
+        return new Registration(brokerEpoch, membership, ports, lanes);
+    }
+
+    private StreamStorage recoverStorage(
+            Quorum quorum, Registration registration, WalWiring wal, BlockWalStart blockWal) {
+        readiness.phase("recovering the write-ahead log");
+        long brokerEpoch = registration.brokerEpoch;
+        opened.add(
+                "notes on the block WAL",
+                new BlockWalNotes(
+                        quorum.node,
+                        new BlockWalNotes.Registration(config.nodeId(), brokerEpoch, registration.lanes),
+                        config.wal(),
+                        wal::blockWal,
+                        runtime.scheduler()));
+        TakeoverWiring takeover = new TakeoverWiring(config, runtime, quorum.store, quorum.node, opened);
+        StreamStorage streams = storageWiring.openStreams(
+                quorum.store,
+                wal.lanes(quorum.store, blockWal, new QuorumWalRegistry(quorum.node), brokerEpoch, opened),
+                takeover.sealedWals(),
+                new QuorumMetadata(quorum.node),
+                brokerEpoch,
+                opened);
+        takeover.start(brokerEpoch, walDevices, opened);
+        new CompactionWiring(config, runtime).start(quorum.store, quorum.node, streams, brokerEpoch, opened);
+        opened.add("last upload", () -> uploadRest(streams, registration.membership));
+        return streams;
+    }
+
+    /** Opens the partitions and the Kafka APIs, and returns what features build on. */
+    private FeatureContext openPartitions(
+            Quorum quorum, Registration registration, StreamStorage streams, KafkaWiring kafka, HttpWiring http) {
+        readiness.phase("opening partitions");
+        Partitions partitions = kafka.start(quorum.node, streams, registration.brokerEpoch, quorum.store, opened);
+        GroupLags lags = new MetricsWiring(config, runtime)
+                .start(http.metrics(), quorum.node, kafka, partitions, streams, opened);
+        quorum.wiring.registerQuorumApis(kafka.router());
+        opened.add(
+                "load reports",
+                new LoadReporter(
+                        new Ownership(config.nodeId(), registration.brokerEpoch),
+                        partitions::open,
+                        report -> quorum.node.controller().reportLoads(report),
+                        runtime.clock(),
+                        runtime.scheduler()));
+        QuestionRouter questions = new QuestionRouter();
+        new QuestionApi(questions::answer).register(kafka.router());
+        return new FeatureContext(
+                config,
+                new FeatureContext.Services(
+                        runtime.clock(), runtime.scheduler(), runtime.randomness(), runtime.meters()),
+                quorum.node,
+                new FeatureContext.Topics(
+                        partitions,
+                        kafka::configOf,
+                        kafka.traffic(),
+                        lags,
+                        kafka.retentionGuards(),
+                        kafka.recordPolicies()),
+                new FeatureContext.Endpoints(kafka.router(), quorum.wiring.rights(), http.routes(), questions),
+                new PeerWiring(config, runtime, quorum.node).open(questions, opened));
+    }
+
+    private void serveInspection(FeatureContext context, QuorumNode node, WalWiring wal, String bootstrap) {
+        ExecutorService thread = Threads.pool("freshet-storage-pages", 1, MAX_QUEUED_STORAGE_REQUESTS);
+        opened.add("storage inspection", () -> Threads.stop(thread, Duration.ofSeconds(5)));
+        new StorageQueries(
+                        new StorageQueries.Parts(
+                                node,
+                                new QuorumReads(node),
+                                context.topics().partitions()::log,
+                                wal::acknowledgedEndSlot),
+                        this::storageOverview,
+                        thread)
+                .addTo(context.endpoints().http());
+        new BalanceQueries(node, bootstrap).addTo(context.endpoints().http());
+    }
+
+    private StoragePages.Overview storageOverview() {
+        return new StoragePages.Overview(
+                MetadataFormat.clusterId(config.metadataDirectory()),
+                config.nodeId(),
+                config.storageUri(),
+                config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS),
+                config.kafka().getLong(FreshetKeys.STORAGE_DELETE_GRACE_MS),
+                runtime.clock().wallMs());
+    }
+
+    private KafkaServer acceptClients(Quorum quorum, Registration registration, KafkaWiring kafka, HttpWiring http) {
+        Waiting.on("The broker's first heartbeat", MetadataWiring.QUORUM_TIMEOUT, registration.membership.ready());
+        KafkaServer network =
+                opened.add("network", networkWiring.start(registration.ports, kafka.entrance(quorum.node, opened)));
+        http.metrics().add(new RequestTimeSeries(network::requestTimes));
+        ConnectionQuotas.of(
+                        config.kafka(),
+                        config.clientListeners(),
+                        config.brokerPeers(),
+                        quorum.wiring.brokerConfigs().liveValues())
+                .follow(quorum.node, network::limitConnections);
+        return network;
+    }
+
+    private void watchForFailures(Quorum quorum, Registration registration, WalWiring wal) {
+        endOfService.watchMetadata(quorum.node.fault());
+        endOfService.watchRegistration(quorum.node, new Ownership(config.nodeId(), registration.brokerEpoch));
+        var watching = endOfService.watchWal(wal::failure, runtime.scheduler());
+        opened.add("WAL monitor", watching::cancel);
+    }
+
+    private static List<String> problems(StreamStorage streams, WalWiring wal) {
+        List<String> problems = new ArrayList<>();
+        if (streams.isOverloaded()) {
+            problems.add("uploads lag behind appends: the object store is slow or unreachable");
+        }
+        streams.failedLanes()
+                .forEach((lane, why) -> problems.add("WAL lane " + lane
+                        + " has failed; writes to it are rejected until it recovers: " + why.getMessage()));
+        wal.stalledBy()
+                .ifPresent(why -> problems.add("the S3 WAL is waiting for the object store: " + why.getMessage()));
+        return problems;
+    }
+
+    /** A clean shutdown leaves nothing in the WAL to recover; an unavailable store only makes the next start slower. */
+    private void uploadRest(StreamStorage streams, Membership membership) {
+        try {
+            Departure.await(
+                    "the last upload", LAST_UPLOAD_TIMEOUT, streams.uploadNow(), membership.lease(), runtime.clock());
+        } catch (FreshetException e) {
+            LOG.warn("The WAL was not fully uploaded before shutdown; the next start recovers it. {}", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.server;
+
+import io.freshet.broker.authentication.ListenerSecurities;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.protocol.EnabledApis;
+import io.freshet.protocol.KafkaServer;
+import io.freshet.protocol.KafkaServerConfig;
+import io.freshet.protocol.KafkaServers;
+import io.freshet.protocol.Listener;
+import io.freshet.protocol.RequestHandler;
+import io.freshet.protocol.ReservedPorts;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The Kafka listeners of a broker. Their ports are reserved for the registration, and opened when the broker can serve. */
+record NetworkWiring(ServerConfig config, Runtime runtime) {
+    ReservedPorts reservePorts(ListenerSecurities securities) {
+        return ReservedPorts.of(config.clientListeners().stream()
+                .map(endpoint -> new Listener(
+                        endpoint.listener(),
+                        endpoint.host() == null || endpoint.host().isEmpty() ? "0.0.0.0" : endpoint.host(),
+                        endpoint.port(),
+                        securities.of(endpoint.listener())))
+                .toList());
+    }
+
+    KafkaServer start(ReservedPorts ports, RequestHandler apis) {
+        KafkaServerConfig defaults = KafkaServerConfig.defaults(ports.release());
+        var kafka = config.kafka();
+        KafkaServerConfig settings = defaults.withLimits(defaults.limits()
+                .withMaxFrameBytes(kafka.socketRequestMaxBytes())
+                .withMaxConnections(kafka.maxConnections(), kafka.maxConnectionsPerIp())
+                .withIdleMs(config.connectionsMaxIdleMs()));
+        return KafkaServers.start(settings, apis, EnabledApis.stableWithEnvelopes(), runtime.meters(), runtime.clock());
+    }
+
+    /** The advertised listeners as a value for {@code bootstrap.servers}. */
+    String bootstrap(Map<String, Integer> portsByListener) {
+        return config.advertisedListeners(portsByListener).stream()
+                .map(endpoint -> endpoint.host() + ":" + endpoint.port())
+                .collect(Collectors.joining(","));
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests;
+
+import java.util.List;
+
+/**
+ * A request to every HTTP route, with the status that each caller gets on the server of {@link HttpRightsIT}. No request changes anything: those
+ * that pass authorization refer to something that does not exist.
+ */
+final class HttpRouteRows {
+    /** No credentials; a user without ACLs; a user who may describe the cluster and read the topic orders; a super user. */
+    static final List<String> CALLERS = List.of("", "eve", "alice", "admin");
+
+    private static final List<Integer> OPEN = List.of(200, 200, 200, 200);
+    private static final String NAMESPACE = "/iceberg/v1/namespaces/{namespace}";
+    private static final String TABLE = NAMESPACE + "/tables/{table}";
+    private static final String SCHEMA = "\"schema\": {\"type\": \"struct\", \"fields\": []}";
+    private static final String RENAME = """
+            {"source": {"namespace": ["absent"], "name": "a"}, "destination": {"namespace": ["absent"], "name": "b"}}""";
+
+    static final List<Row> ALL = List.of(
+            get("/", OPEN),
+            get("/ui/*", OPEN).at("/ui/app.js"),
+            get("/livez", OPEN),
+            get("/readyz", OPEN),
+            get("/metrics", OPEN),
+            get("/metrics/partitions", OPEN),
+            get("/api/login", OPEN),
+            send("POST", "/api/login", "{}", List.of(400, 400, 400, 400)),
+            send("DELETE", "/api/login", "", List.of(204, 204, 204, 204)),
+            get("/api/cluster", permitted(200)),
+            get("/api/events", permitted(200)),
+            get("/api/what-if", permitted(200)),
+            get("/api/clients", permitted(200)),
+            get("/api/access", permitted(200)),
+            get("/api/balance", permitted(200)),
+            get("/api/cost", permitted(200)),
+            get("/api/groups", authenticated(200)),
+            get("/api/groups/{group}", permitted(200)),
+            get("/api/topics", authenticated(200)),
+            get("/api/topics/{topic}", permitted(200)),
+            get("/api/topics/{topic}/records", permitted(200)),
+            send("POST", "/api/topics/{topic}/records", "no JSON", superUser(400)),
+            send("POST", "/api/topics/*", "{}", authenticated(400)).at("/api/topics/orders"),
+            get("/api/storage", permitted(200)),
+            get("/api/storage/brokers", permitted(200)),
+            get("/api/storage/streams", permitted(200)),
+            get("/api/storage/segments", permitted(200)),
+            get("/api/storage/objects", permitted(200)),
+            get("/api/storage/known", permitted(200)),
+            get("/api/storage/wals", permitted(200)),
+            get("/api/storage/topics/{topic}", permitted(200)),
+            get("/api/tables", authenticated(200)),
+            get("/api/tables/{topic}", permitted(404)),
+            get("/iceberg/v1/config", authenticated(200)),
+            get("/iceberg/v1/namespaces", authenticated(200)),
+            send("POST", "/iceberg/v1/namespaces", "no JSON", superUser(400)),
+            get(NAMESPACE, authenticated(404)),
+            send("DELETE", NAMESPACE, "", superUser(404)),
+            send("POST", NAMESPACE + "/properties", "{\"removals\": [], \"updates\": {}}", superUser(404)),
+            send("POST", NAMESPACE + "/register", "no JSON", superUser(400)),
+            get(NAMESPACE + "/tables", authenticated(404)),
+            send("POST", NAMESPACE + "/tables", "{\"name\": \"a\", " + SCHEMA + "}", superUser(404)),
+            get(TABLE, superUser(404)),
+            send("POST", TABLE, "{\"requirements\": [], \"updates\": []}", superUser(404)),
+            send("DELETE", TABLE, "", superUser(404)),
+            send("POST", TABLE + "/metrics", "{}", authenticated(204)),
+            send("POST", "/iceberg/v1/tables/rename", RENAME, superUser(404)),
+            new Row(
+                    List.of("GET", "HEAD", "POST", "DELETE"),
+                    "/iceberg/*",
+                    "/iceberg/v1/namespaces/absent/views",
+                    "",
+                    authenticated(406)));
+
+    /** @param statuses in the order of {@link #CALLERS} */
+    record Row(List<String> methods, String template, String path, String body, List<Integer> statuses) {
+        Row at(String otherPath) {
+            return new Row(methods, template, otherPath, body, statuses);
+        }
+    }
+
+    private HttpRouteRows() {}
+
+    private static Row get(String template, List<Integer> statuses) {
+        return new Row(List.of("GET", "HEAD"), template, path(template), "", statuses);
+    }
+
+    private static Row send(String method, String template, String body, List<Integer> statuses) {
+        return new Row(List.of(method), template, path(template), body, statuses);
+    }
+
+    private static String path(String template) {
+        return template.replace("{topic}", "orders")
+                .replace("{group}", "billing")
+                .replace("{namespace}", "absent")
+                .replace("{table}", "a");
+    }
+
+    private static List<Integer> authenticated(int status) {
+        return List.of(401, status, status, status);
+    }
+
+    private static List<Integer> permitted(int status) {
+        return List.of(401, 403, status, status);
+    }
+
+    private static List<Integer> superUser(int status) {
+        return List.of(401, 403, 403, status);
+    }
+}
