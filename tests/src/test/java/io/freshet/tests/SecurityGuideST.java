@@ -52,7 +52,7 @@ class SecurityGuideST {
 
     @Test
     void aReaderComesFromNothingToASecuredCluster() throws Exception {
-        List<String> first = blocks("From nothing to a secured listener");
+        List<String> first = blocks("Set up a secured listener");
         assertThat(run(first.get(0)).code()).isZero();
         assertThat(first.get(1)).endsWith(START);
         run(first.get(1).replace(START, "").replace(FORMAT, settings() + FORMAT));
@@ -71,9 +71,9 @@ class SecurityGuideST {
                     .isTrue();
             assertThat(run(first.get(2)).output()).contains("Created topic hello");
             assertThat(run(blocks("Delegation tokens").get(0)).output()).contains("User:admin", "User:scheduler");
-            assertThat(run(blocks("Rights").get(1)).output())
+            assertThat(run(blocks("Enable ACLs").get(1)).output())
                     .contains("name=sales-, patternType=PREFIXED", "principal=User:report", "operation=READ");
-            assertThat(run(blocks("Clients without a name").get(0)).output())
+            assertThat(run(blocks("Restrict anonymous clients").get(0)).output())
                     .contains("principal=User:ANONYMOUS, host=127.0.0.1");
         } finally {
             server.destroy();
@@ -86,7 +86,7 @@ class SecurityGuideST {
         return String.join(
                 "\n",
                 "cat >> secure.properties <<END",
-                blocks("Rights").get(0).strip(),
+                blocks("Enable ACLs").get(0).strip(),
                 "allow.everyone.if.no.acl.found=true",
                 "delegation.token.secret.key=secret",
                 "log.dirs=" + folder.resolve("data"),

@@ -73,7 +73,7 @@ final class TlsKeys implements AutoCloseable {
                     ErrorKind.INVALID,
                     "Listener " + listener + " speaks TLS and has no certificate: set ssl.keystore.location, or"
                             + " listener.name." + listener.toLowerCase(java.util.Locale.ROOT)
-                            + ".ssl.keystore.location, as docs/guides/security.md shows");
+                            + ".ssl.keystore.location, as docs/guides/tls.md shows");
         }
         TlsKeys keys = new TlsKeys(listener, values, clientAuth, clock, factory);
         keys.tellOfEnd();
