@@ -122,7 +122,7 @@ public final class OtherEngine implements AutoCloseable {
             } catch (CommitFailedException e) {
                 if (attempt == ATTEMPTS) {
                     throw new FreshetException(
-                            ErrorKind.UNAVAILABLE, "The table changes too often: " + e.getMessage(), e);
+                            ErrorKind.UNAVAILABLE, "Too many concurrent changes to the table: " + e.getMessage(), e);
                 }
             } catch (FreshetException e) {
                 if (attempt == ATTEMPTS || e.kind() != ErrorKind.UNAVAILABLE) {

@@ -126,7 +126,7 @@ public final class Publisher {
                 if (!isPassing || failures == MAX_FAILURES) {
                     throw e;
                 }
-                LOG.warn("Starting again from what the table has: {}", e.getMessage());
+                LOG.warn("Restarting from the table's last committed offsets: {}", e.getMessage());
                 isDone = false;
                 position = stream.read();
             }
@@ -141,10 +141,10 @@ public final class Publisher {
                     ErrorKind.INVALID,
                     "The table " + settings.table()
                             + (found.isPresent()
-                                    ? " replaces rows by " + String.join(", ", found.names()) + " (" + RowSettings.MODE
+                                    ? " is an upsert table with the key columns " + String.join(", ", found.names()) + " (" + RowSettings.MODE
                                             + "=upsert, " + RowSettings.KEY_COLUMNS + ")"
-                                    : " only gets new rows (" + RowSettings.MODE + "=append)")
-                            + "; set the same, or publish to another table with --table");
+                                    : " is append-only (" + RowSettings.MODE + "=append)")
+                            + "; use the same settings, or publish to another table with --table");
         }
     }
 
@@ -162,7 +162,7 @@ public final class Publisher {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "Topic " + topic.name()
-                            + " was deleted and created anew; publish it to another table with --table");
+                            + " was deleted and re-created; publish it to another table with --table");
         }
         Map<Integer, PartitionProgress> known =
                 position.head().map(StreamHead::partitions).orElse(Map.of());
@@ -182,9 +182,9 @@ public final class Publisher {
         if (!head.topicId().equals(topic.id())) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The table " + settings.table() + " holds the topic " + head.topic() + " with the id "
-                            + head.topicId() + ", not " + topic.name() + " with the id " + topic.id()
-                            + "; name another one with --table");
+                    "The table " + settings.table() + " belongs to topic " + head.topic() + " with ID "
+                            + head.topicId() + ", not to " + topic.name() + " with ID " + topic.id()
+                            + "; specify another table with --table");
         }
     }
 
@@ -193,7 +193,7 @@ public final class Publisher {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "Partition " + partition + " of " + settings.topic() + " ends at offset " + range.end()
-                            + ", but the table " + settings.table() + " has it up to " + before.next()
+                            + ", but the table " + settings.table() + " is published up to offset " + before.next()
                             + ": the topic has lost records. Publish it to another table with --table");
         }
         if (before.next() >= range.start()) {
@@ -202,9 +202,10 @@ public final class Publisher {
         if (!settings.acceptLoss()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Partition " + partition + " of " + settings.topic() + " begins at offset " + range.start()
-                            + ": the records from " + before.next()
-                            + " on were deleted before they were published. Go on without them with --accept-loss");
+                    "Partition " + partition + " of " + settings.topic() + " starts at offset " + range.start()
+                            + ": records from offset " + before.next()
+                            + " were deleted before they were published. To continue without them, use "
+                + "--accept-loss");
         }
         return before.withLostUpTo(range.start());
     }

@@ -87,7 +87,7 @@ final class TableCheck {
                     HexFormat.of().toHexDigits(rows.digest())));
         });
         found.forEach((partition, rows) ->
-                findings.add("Partition " + partition + ": " + rows.count() + " rows that no commit has counted"));
+                findings.add("Partition " + partition + ": " + rows.count() + " rows are not recorded in any commit"));
         Long snapshotId = position.snapshotId();
         return new TableReport(name, head.topic(), snapshotId == null ? 0 : snapshotId, partitions, findings);
     }
@@ -129,8 +129,8 @@ final class TableCheck {
             PartitionProgress progress = counted.get(partition);
             long expected = progress == null ? 0 : progress.rows();
             if (letter.duplicates() > 0 || letter.count() > expected) {
-                findings.add("Partition " + partition + ": the commits have counted " + expected
-                        + " dead letters, and there are " + letter.count());
+                findings.add("Partition " + partition + ": the commits record " + expected
+                        + " dead letters, but the dead-letter table contains " + letter.count());
             }
         });
         return found;
@@ -145,25 +145,25 @@ final class TableCheck {
         return position.head()
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.INVALID,
-                        "Nothing was published to the table " + name + " yet; do it with freshet table publish"));
+                        "Nothing has been published to the table " + name + " yet; run freshet table publish first"));
     }
 
     private void judge(int partition, PartitionProgress progress, PartitionRows rows, boolean isUpsert) {
         String where = "Partition " + partition + ": ";
         if (rows.duplicates() > 0) {
-            findings.add(where + rows.duplicates() + " rows are there more than once");
+            findings.add(where + rows.duplicates() + " rows are duplicates");
         }
         if (isUpsert) {
             if (rows.count() > progress.rows()) {
-                findings.add(where + rows.count() + " rows of " + progress.rows() + " records");
+                findings.add(where + rows.count() + " rows exceed the published record count of " + progress.rows());
             }
         } else if (rows.count() != progress.rows()) {
-            findings.add(where + "the commits have added " + progress.rows() + " rows, and there are " + rows.count());
+            findings.add(where + "the commits added " + progress.rows() + " rows, but the table contains " + rows.count());
         } else if (rows.digest() != progress.digest()) {
-            findings.add(where + "the number of rows is right, but they are not those that were published");
+            findings.add(where + "the row count is correct, but the rows differ from those that were published");
         }
         if (!rows.isWithin(progress.start(), progress.next())) {
-            findings.add(where + "there are rows outside of the published offsets [" + progress.start() + ", "
+            findings.add(where + "there are rows outside the published offset range [" + progress.start() + ", "
                     + progress.next() + ")");
         }
     }
@@ -180,8 +180,9 @@ final class TableCheck {
         if (!topic.identity().id().equals(head.topicId())) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The table " + name + " holds the topic " + head.topic() + " with the id " + head.topicId()
-                            + ", and the cluster has another one of this name; see --bootstrap-server");
+                    "The table " + name + " belongs to topic " + head.topic() + " with ID " + head.topicId()
+                            + ", but the cluster's topic of that name has a different ID; check "
+                + "--bootstrap-server");
         }
     }
 }

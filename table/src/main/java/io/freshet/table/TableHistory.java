@@ -50,12 +50,13 @@ final class TableHistory {
         TableSnapshot target = wanted.orElseThrow(() -> new FreshetException(
                 ErrorKind.INVALID,
                 "The table " + table.name() + " has no snapshot " + snapshotId
-                        + " in its history that says how far it was; leave out --snapshot to see those that do"));
+                        + " with published offsets in its history; omit --snapshot to list the available "
+                + "snapshots"));
         try {
             table.manageSnapshots().rollbackTo(snapshotId).commit();
         } catch (ValidationException e) {
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "The table has changed: " + e.getMessage() + "; try again", e);
+                    ErrorKind.UNAVAILABLE, "The table was modified concurrently: " + e.getMessage() + "; retry the operation", e);
         }
         return target;
     }

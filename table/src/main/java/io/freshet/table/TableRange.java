@@ -30,15 +30,16 @@ public record TableRange(LogPoint from, LogPoint to) {
      */
     Map<Integer, PartitionProgress> counted(Table table, StreamHead head, Optional<TopicLog> topic) {
         if (KeyColumns.of(table).isPresent()) {
-            throw invalid("Rows of " + table.name()
-                    + " replace others at any offset, so it is verified as a whole: leave out --from and --to");
+            throw invalid("The table " + table.name()
+                    + " is an upsert table and can only be verified as a whole; omit --from and --to");
         }
         Map<Integer, OffsetRange> published = new HashMap<>();
         head.partitions()
                 .forEach((partition, progress) ->
                         published.put(partition, new OffsetRange(progress.start(), progress.next())));
         LongFunction<Map<Integer, Long>> offsetsAt = timeMs -> topic.orElseThrow(
-                        () -> invalid("Only the topic knows the offsets of a time: add --bootstrap-server"))
+                        () -> invalid("Looking up offsets by timestamp requires access to the topic; add "
+                + "--bootstrap-server"))
                 .offsetsAt(timeMs);
         Map<Integer, Long> ends = to.within(published, offsetsAt);
         Marks marks = Marks.of(table);
@@ -54,7 +55,8 @@ public record TableRange(LogPoint from, LogPoint to) {
         });
         if (counted.isEmpty()) {
             throw invalid(
-                    "Nothing is published between --from and --to; without them verify shows the offsets that the table has");
+                    "No records are published between --from and --to; run verify without these "
+                + "options to see the published offsets");
         }
         return counted;
     }

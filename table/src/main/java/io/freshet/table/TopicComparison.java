@@ -52,7 +52,7 @@ final class TopicComparison {
             long end = Math.min(progress.next(), range.end());
             if (range.end() < progress.next()) {
                 findings.add("Partition " + partition + ": the topic ends at offset " + range.end()
-                        + ", and the table has it up to " + progress.next());
+                        + ", but the table is published up to offset " + progress.next());
             }
             if (range.start() < end) {
                 starts.put(partition, Math.max(range.start(), progress.start()));
@@ -62,7 +62,7 @@ final class TopicComparison {
         read(topic, starts, ends, this::lookUp);
         missing.forEach((partition, count) -> {
             if (count > accountedFor(partition)) {
-                findings.add("Partition " + partition + ": " + count + " records of the topic are not in the table");
+                findings.add("Partition " + partition + ": " + count + " records of the topic are missing from the table");
             }
         });
         findAborted(topic, starts, ends);
@@ -102,7 +102,7 @@ final class TopicComparison {
             });
         }
         aborted.forEach((partition, offsets) -> findings.add("Partition " + partition + ": " + offsets.getCount()
-                + " rows are of aborted transactions; they go with freshet table seek --to " + partition + ":"
+                + " rows belong to aborted transactions; remove them with freshet table seek --to " + partition + ":"
                 + offsets.getMin()));
     }
 

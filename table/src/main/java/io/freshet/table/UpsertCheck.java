@@ -68,7 +68,7 @@ final class UpsertCheck {
                     ErrorKind.UNAVAILABLE, "Cannot read the files of " + table.name() + ": " + e.getMessage(), e);
         }
         if (doubled > 0) {
-            findings.add(doubled + " rows have no key, or one that another row has");
+            findings.add(doubled + " rows have a missing or duplicate key");
         }
     }
 
@@ -131,9 +131,9 @@ final class UpsertCheck {
                 .filter(row -> !newest.containsKey(row.getKey()))
                 .filter(row -> isStillThere(row.getValue(), starts))
                 .count();
-        add(missing, "keys of the topic are not in the table");
-        add(old, "keys have an old row, or one that was deleted");
-        add(foreign, "rows have keys that the topic does not have");
+        add(missing, "keys of the topic are missing from the table");
+        add(old, "keys have an outdated row or a row that should have been deleted");
+        add(foreign, "rows have keys that are not in the topic");
     }
 
     /** Whether the topic has not deleted the row's record. */

@@ -91,7 +91,7 @@ class ArrangementTest {
             orders.topic.add(0, null, "{\"id\": 4}");
             assertThatThrownBy(() -> orders.publish(warehouse))
                     .hasMessageContaining("table.partition.by")
-                    .hasMessageContaining("id is of the type long");
+                    .hasMessageContaining("id has type long");
         }
     }
 

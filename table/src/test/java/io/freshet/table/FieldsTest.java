@@ -62,7 +62,7 @@ class FieldsTest {
             assertThat(orders.letters(warehouse))
                     .hasSize(6)
                     .contains(
-                            "0/1 b={\"id\": \"one\"}: The field id is of the type string, and its column of the type long");
+                            "0/1 b={\"id\": \"one\"}: The field id has type string, but its column has type long");
             TableReport report = orders.check(warehouse);
             assertThat(report.findings()).isEmpty();
             assertThat(report.partitions().get(0).deadLetters()).isEqualTo(6);

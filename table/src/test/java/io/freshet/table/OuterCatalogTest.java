@@ -120,7 +120,7 @@ class OuterCatalogTest {
             publishAndCheck(warehouse);
         }
         assertThatThrownBy(() -> open(Kind.jdbc, "jdbc:db2:there", Login.none, "user:" + SECRET))
-                .hasMessageContaining("JDBC driver into lib/table")
+                .hasMessageContainingAll("JDBC driver JAR", "to lib/table")
                 .hasMessageNotContaining(SECRET);
     }
 }

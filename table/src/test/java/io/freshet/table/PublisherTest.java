@@ -195,7 +195,7 @@ class PublisherTest {
             topic.add(0, "a", "3");
             topic.deleteBefore(0, 2);
             assertThatThrownBy(() -> publish(warehouse))
-                    .hasMessageContaining("begins at offset 2")
+                    .hasMessageContaining("starts at offset 2")
                     .hasMessageContaining("--accept-loss");
             publish(warehouse, settings(Duration.ofMinutes(1), true));
             assertThat(TableRows.of(table(warehouse, ColumnFormat.string))).containsExactly("0/0 a=1", "0/2 a=3");
@@ -228,9 +228,9 @@ class PublisherTest {
             topic.createAnew();
             topic.add(0, "b", "2");
             assertThatThrownBy(() -> publish(warehouse))
-                    .hasMessageContaining("the id first")
+                    .hasMessageContaining("with ID first")
                     .hasMessageContaining("--table");
-            assertThatThrownBy(() -> check(warehouse)).hasMessageContaining("another one of this name");
+            assertThatThrownBy(() -> check(warehouse)).hasMessageContaining("topic of that name has a different ID");
         }
     }
 
@@ -242,7 +242,7 @@ class PublisherTest {
                     .endingWhenCaughtUp(true);
             assertThatThrownBy(() -> publish(warehouse, halting))
                     .hasMessageContaining("The record at offset 0 in partition 0 of orders")
-                    .hasMessageContaining("is not text in UTF-8")
+                    .hasMessageContaining("is not valid UTF-8")
                     .hasMessageContaining("table.errors=table");
             assertThat(TableRows.of(table(warehouse, ColumnFormat.string))).isEmpty();
         }
@@ -259,15 +259,15 @@ class PublisherTest {
             table.newDelete().deleteFile(file).commit();
             assertThat(check(warehouse).findings())
                     .containsExactly(
-                            "Partition 0: 2 records of the topic are not in the table",
-                            "Partition 0: the commits have added 2 rows, and there are 0");
+                            "Partition 0: 2 records of the topic are missing from the table",
+                            "Partition 0: the commits added 2 rows, but the table contains 0");
             table.newAppend().appendFile(file).commit();
             assertThat(check(warehouse).findings()).isEmpty();
             table.newAppend().appendFile(file).commit();
             assertThat(check(warehouse).findings())
                     .containsExactly(
-                            "Partition 0: 2 rows are there more than once",
-                            "Partition 0: the commits have added 2 rows, and there are 4");
+                            "Partition 0: 2 rows are duplicates",
+                            "Partition 0: the commits added 2 rows, but the table contains 4");
         }
     }
 }

@@ -207,7 +207,7 @@ class QueryTest {
                 .hasMessageContaining("shop.\"in €\".prices, topics.orders");
         assertThatThrownBy(() -> ask("select ix from orders")).hasMessageContaining("\"ix\" not found");
         assertThatThrownBy(() -> ask("select cast('x' as int)")).hasMessage("Could not convert string 'x' to INT32");
-        assertThatThrownBy(() -> ask("drop table orders")).hasMessageContaining("begin with SELECT");
+        assertThatThrownBy(() -> ask("drop table orders")).hasMessageContaining("start with SELECT");
         assertThatThrownBy(() -> ask("select 1; select 2")).hasMessageContaining("one at a time");
     }
 

@@ -81,7 +81,7 @@ class RepairTest {
             orders.topic.abort(0, 7);
             assertThat(orders.check(warehouse).findings())
                     .containsExactly(
-                            "Partition 0: 2 rows are of aborted transactions; they go with freshet table seek --to 0:6");
+                            "Partition 0: 2 rows belong to aborted transactions; remove them with freshet table seek --to 0:6");
 
             new Seek(orders.table(warehouse), Tables.letters(warehouse, PublishedTopic.NAME), Randomness.secure())
                     .run(orders.topic.open(), LogPoint.parse("0:6"));
@@ -258,7 +258,7 @@ class RepairTest {
             mend(warehouse);
             List<String> rows = orders.rows(warehouse);
             assertThatThrownBy(() -> backfill(warehouse, EARLIEST, LATEST))
-                    .hasMessageContaining("3 records that are rows now")
+                    .hasMessageContaining("3 records that are currently rows")
                     .hasMessageContaining("--accept-dead-letters");
             assertThat(orders.rows(warehouse)).isEqualTo(rows);
             requireSound(warehouse);
@@ -423,7 +423,7 @@ class RepairTest {
             requireSound(warehouse);
             orders.topic.deleteBefore(0, 2);
             assertThatThrownBy(() -> seek.run(orders.topic.open(), EARLIEST))
-                    .hasMessageContaining("has deleted its first records");
+                    .hasMessageContaining("has already deleted its earliest records");
         }
     }
 }

@@ -111,9 +111,9 @@ class SchemasTest {
             assertThat(orders.type(warehouse, "price")).isEqualTo("decimal(6, 2)");
             assertThat(orders.letters(warehouse))
                     .satisfiesExactly(
-                            letter -> assertThat(letter).contains("It is not what its schema says"),
-                            letter -> assertThat(letter).contains("no schema with the id 99"),
-                            letter -> assertThat(letter).contains("does not begin with the id of a schema"));
+                            letter -> assertThat(letter).contains("The data does not match its schema"),
+                            letter -> assertThat(letter).contains("no schema with ID 99"),
+                            letter -> assertThat(letter).contains("does not start with a schema ID"));
             assertThat(orders.check(warehouse).findings()).isEmpty();
         }
     }

@@ -81,9 +81,9 @@ class TableRangeTest {
         orders.table(warehouse).newDelete().deleteFile(files.get(0)).commit();
         orders.table(warehouse).newFastAppend().appendFile(files.get(2)).commit();
 
-        assertThat(verify("0", "5").findings()).anyMatch(finding -> finding.contains("there are 0"));
+        assertThat(verify("0", "5").findings()).anyMatch(finding -> finding.contains("the table contains 0"));
         assertThat(verify("5", "10").findings()).isEmpty();
-        assertThat(verify("10", "latest").findings()).anyMatch(finding -> finding.contains("more than once"));
+        assertThat(verify("10", "latest").findings()).anyMatch(finding -> finding.contains("are duplicates"));
     }
 
     @Test
@@ -95,6 +95,6 @@ class TableRangeTest {
 
     @Test
     void anEmptyRangeProvesNothing() {
-        assertThatThrownBy(() -> verify("20", "30")).hasMessageContaining("Nothing is published between");
+        assertThatThrownBy(() -> verify("20", "30")).hasMessageContaining("No records are published between");
     }
 }

@@ -68,7 +68,7 @@ record GroupPages(ClusterView view) {
                         .map(group -> new Group(row(group), group.partitions()))
                         .orElseThrow(() -> new FreshetException(
                                 ErrorKind.MISSING,
-                                "There is no group " + name + " that commits offsets; see /api/groups")));
+                                "Group " + name + " does not exist or has no committed offsets; see /api/groups")));
     }
 
     /** The groups that read {@code topic}, each with its lag there. */

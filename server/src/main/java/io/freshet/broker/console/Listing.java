@@ -41,8 +41,7 @@ record Listing<T>(List<T> rows, int total, int page, int pages, Map<Integer, Str
         if (order == null) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "sort=" + sort + " is none of " + String.join(", ", new TreeSet<>(orders.keySet()))
-                            + "; correct it");
+                    "sort=" + sort + " is invalid; valid values are " + String.join(", ", new TreeSet<>(orders.keySet())));
         }
         Comparator<T> byName = Comparator.comparing(name);
         List<T> found = all.stream()
@@ -64,7 +63,7 @@ record Listing<T>(List<T> rows, int total, int page, int pages, Map<Integer, Str
         try {
             return Math.max(1, Integer.parseInt(text));
         } catch (NumberFormatException e) {
-            throw new FreshetException(ErrorKind.INVALID, "page=" + text + " is not a number; correct it", e);
+            throw new FreshetException(ErrorKind.INVALID, "page=" + text + " is not a number", e);
         }
     }
 }

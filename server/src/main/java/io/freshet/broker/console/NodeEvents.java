@@ -57,7 +57,7 @@ final class NodeEvents implements MetadataNode.ImageListener {
         }
         for (String gone : complaints) {
             if (!present.contains(gone)) {
-                add(ofNode, clock.wallMs(), "good", "Broker " + nodeId + " is over this: " + gone);
+                add(ofNode, clock.wallMs(), "good", "Broker " + nodeId + " recovered from: " + gone);
             }
         }
         complaints = present;
@@ -94,14 +94,14 @@ final class NodeEvents implements MetadataNode.ImageListener {
             add(ofCluster, atMs, "note", "Broker " + id + " was unregistered");
         } else if (before == null || before.fenced() != now.fenced()) {
             if (!now.fenced()) {
-                add(ofCluster, atMs, "good", "Broker " + id + " serves");
+                add(ofCluster, atMs, "good", "Broker " + id + " is active");
             } else if (before != null && before.inControlledShutdown()) {
-                add(ofCluster, atMs, "note", "Broker " + id + " has stopped");
+                add(ofCluster, atMs, "note", "Broker " + id + " stopped");
             } else if (before != null) {
-                add(ofCluster, atMs, "bad", "Broker " + id + " was not heard of for longer than its session");
+                add(ofCluster, atMs, "bad", "Broker " + id + " missed its heartbeats and its session timed out");
             }
         } else if (!before.inControlledShutdown() && now.inControlledShutdown()) {
-            add(ofCluster, atMs, "note", "Broker " + id + " is stopping; its partitions move first");
+            add(ofCluster, atMs, "note", "Broker " + id + " is shutting down and moving its partitions to other brokers");
         }
     }
 

@@ -148,39 +148,40 @@ record OverviewPages(ClusterView view, QuorumFacts quorum, NodeEvents past, Abou
         if (isQuorumKnown && quorum.leaderId() < 0) {
             problems.add(new Problem(
                     "bad",
-                    "The metadata quorum has no leader that answers",
-                    "Start its voters again. Records can still be written and read; topics, groups and leaders"
-                            + " cannot change"));
+                    "The metadata quorum has no reachable leader",
+                    "Restart the voters. Clients can still produce and consume, but topics, groups "
+                + "and partition leaders cannot change"));
         }
         for (Broker broker : brokers) {
             if (broker.state.equals("down") && broker.led > 0) {
                 problems.add(new Problem(
                         "bad",
-                        "Broker " + broker.id + " is down, and " + broker.led + " partitions wait for it",
-                        "Start it again on its volume. Only its WAL has their newest records"));
+                        "Broker " + broker.id + " is down, and " + broker.led + " partitions are offline until it returns",
+                        "Restart the broker with its WAL volume. The most recent records of these "
+                + "partitions are stored only in its WAL"));
             } else if (broker.state.equals("down")) {
                 problems.add(new Problem(
                         "note",
-                        "Broker " + broker.id + " is down; its partitions went on elsewhere",
-                        "Start it again, or forget it by bin/kafka-cluster.sh unregister --bootstrap-server HOST:PORT"
-                                + " --id "
+                        "Broker " + broker.id + " is down; its partitions failed over to other brokers",
+                        "Restart the broker, or unregister it with bin/kafka-cluster.sh unregister "
+                + "--bootstrap-server HOST:PORT --id "
                                 + broker.id));
             }
         }
         status.silent()
                 .forEach((id, why) -> problems.add(
-                        new Problem("note", "Broker " + id + " does not tell how it is: " + why, "Look at its log")));
+                        new Problem("note", "Broker " + id + " did not report its status: " + why, "Check the broker's log")));
         status.byBroker()
                 .forEach((id, said) -> said.complaints()
                         .forEach(complaint -> problems.add(new Problem(
                                 "bad",
                                 "Broker " + id + ": " + complaint,
-                                "See docs/operations/failures.md, and the broker's log"))));
+                                "Check the broker's log and see docs/operations/failures.md"))));
         quorum.late()
                 .forEach(voter -> problems.add(new Problem(
                         "note",
-                        "Voter " + voter + " of the metadata quorum has not been heard of for some seconds",
-                        "Start node " + voter + " again: a quorum needs more than half of its voters")));
+                        "Voter " + voter + " of the metadata quorum has been unreachable for several seconds",
+                        "Restart node " + voter + ". The quorum requires a majority of its voters")));
         problems.sort(Comparator.comparing(Problem::level));
         return problems;
     }

@@ -51,7 +51,7 @@ record RecordPages(MetadataNode metadata, Peers peers) {
         RecordQuery query = RecordQuery.of(name, parameters);
         TopicImage topic = metadata.image().topics().getTopic(name);
         if (topic == null) {
-            throw new FreshetException(ErrorKind.MISSING, "There is no topic " + name + "; see /api/topics");
+            throw new FreshetException(ErrorKind.MISSING, "Topic " + name + " does not exist; see /api/topics");
         }
         Set<Integer> wanted = wanted(topic, parameters.getOrDefault("partitions", ""));
         Map<Integer, Set<Integer>> byLeader = new TreeMap<>();
@@ -90,7 +90,7 @@ record RecordPages(MetadataNode metadata, Peers peers) {
         }
         throw new FreshetException(
                 ErrorKind.INVALID,
-                "partitions=" + partitions + " names no partition of " + topic.name() + ", which has 0 to "
+                "partitions=" + partitions + " does not match any partition of topic " + topic.name() + ", which has partitions 0 to "
                         + (topic.partitions().size() - 1));
     }
 

@@ -129,7 +129,7 @@ record RecordQuery(
         } catch (IllegalArgumentException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "start=" + name + " is none of newest, oldest, time, offset, end; correct it",
+                    "start=" + name + " is invalid; valid values are newest, oldest, time, offset, end",
                     e);
         }
     }
@@ -142,7 +142,7 @@ record RecordQuery(
                     .collect(Collectors.toCollection(TreeSet::new));
         } catch (NumberFormatException e) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "partitions=" + partitions + " is not a list of numbers; correct it", e);
+                    ErrorKind.INVALID, "partitions=" + partitions + " is not a comma-separated list of numbers", e);
         }
     }
 
@@ -164,7 +164,7 @@ record RecordQuery(
                 positions.put(Integer.parseInt(entry.substring(0, colon)), Long.parseLong(entry.substring(colon + 1)));
             } catch (NumberFormatException | IndexOutOfBoundsException e) {
                 throw new FreshetException(
-                        ErrorKind.INVALID, "at=" + text + " is not a list of partition:offset; correct it", e);
+                        ErrorKind.INVALID, "at=" + text + " is not a comma-separated list of partition:offset pairs", e);
             }
         }
         return positions;
@@ -175,7 +175,7 @@ record RecordQuery(
         try {
             return value.isEmpty() ? otherwise : Long.parseLong(value);
         } catch (NumberFormatException e) {
-            throw new FreshetException(ErrorKind.INVALID, name + "=" + value + " is not a number; correct it", e);
+            throw new FreshetException(ErrorKind.INVALID, name + "=" + value + " is not a number", e);
         }
     }
 }

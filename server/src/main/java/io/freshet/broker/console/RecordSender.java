@@ -70,7 +70,7 @@ public final class RecordSender implements AutoCloseable {
                 try {
                     return Base64.getDecoder().decode(base64.strip());
                 } catch (IllegalArgumentException e) {
-                    throw new FreshetException(ErrorKind.INVALID, "That is no Base64: " + e.getMessage(), e);
+                    throw new FreshetException(ErrorKind.INVALID, "Invalid Base64: " + e.getMessage(), e);
                 }
             }
             byte[] plain = (text == null ? "" : text).getBytes(StandardCharsets.UTF_8);
@@ -91,7 +91,7 @@ public final class RecordSender implements AutoCloseable {
     CompletableFuture<Sent> send(String topic, byte[] json, Viewer viewer) {
 
         if (Topic.isInternal(topic)) {
-            throw new FreshetException(ErrorKind.DENIED, topic + " is Kafka's own, and only brokers write to it");
+            throw new FreshetException(ErrorKind.DENIED, topic + " is an internal topic; only brokers can write to it");
         }
         ProducerRecord<byte[], byte[]> record = record(topic, Question.decode(ByteBuffer.wrap(json), Given.class));
         return CompletableFuture.supplyAsync(() -> send(record), thread)
@@ -110,7 +110,7 @@ public final class RecordSender implements AutoCloseable {
         List<Header> headers = new ArrayList<>();
         for (GivenHeader header : given.headers == null ? List.<GivenHeader>of() : given.headers) {
             if (header.name == null) {
-                throw new FreshetException(ErrorKind.INVALID, "A header has no name; give it one");
+                throw new FreshetException(ErrorKind.INVALID, "Every header must have a name");
             }
             headers.add(new RecordHeader(header.name, bytes(header.value)));
         }
@@ -150,10 +150,11 @@ public final class RecordSender implements AutoCloseable {
         return error instanceof RetriableException
                 ? new FreshetException(
                         ErrorKind.UNAVAILABLE,
-                        "The record was not acknowledged in time; look whether it is there (" + error.getMessage()
+                        "The record was not acknowledged before the timeout; check whether it was "
+                + "written before you retry (" + error.getMessage()
                                 + ")",
                         error)
-                : new FreshetException(ErrorKind.INVALID, "The record was refused: " + error.getMessage(), error);
+                : new FreshetException(ErrorKind.INVALID, "The record was rejected: " + error.getMessage(), error);
     }
 
     @Override

@@ -196,7 +196,7 @@ record TopicPages(ClusterView view, GroupPages groups, KnownRows<TopicPages.Row>
         MetadataImage image = view.image();
         TopicImage topic = image.topics().getTopic(name);
         if (topic == null) {
-            throw new FreshetException(ErrorKind.MISSING, "There is no topic " + name + "; see /api/topics");
+            throw new FreshetException(ErrorKind.MISSING, "Topic " + name + " does not exist; see /api/topics");
         }
         Map<String, String> configs = viewer.sees(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, name)
                 ? new TreeMap<>(

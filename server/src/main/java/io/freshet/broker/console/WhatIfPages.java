@@ -103,7 +103,7 @@ record WhatIfPages(ClusterView view, QuorumFacts quorum, int nodeId, long sessio
         if (lost.isEmpty()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Say which broker dies by lost=ID, with one of " + known + ", or which zone by rack=NAME");
+                    "Specify the failed broker with lost=ID, where ID is one of " + known + ", or the failed zone with rack=NAME");
         }
         return lost;
     }

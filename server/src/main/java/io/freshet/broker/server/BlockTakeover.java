@@ -88,7 +88,7 @@ final class BlockTakeover implements AutoCloseable {
     private record Patience(Clock clock, long deadlineNs) {
         <T> T on(CompletableFuture<T> answer) {
             return Waiting.on(
-                    "Bringing a block WAL into the store",
+                    "the upload of a block WAL to the object store",
                     Duration.ofNanos(Math.max(0, deadlineNs - clock.nanoTime())),
                     answer);
         }
@@ -171,7 +171,8 @@ final class BlockTakeover implements AutoCloseable {
         try {
             long records = takeOver(member, path);
             LOG.info(
-                    "Brought {} records of the block WAL {} of broker {}, epoch {}, into the store; its partitions go on elsewhere",
+                    "Uploaded {} records from block WAL {} of broker {} (epoch {}) to the object "
+                + "store; its partitions fail over to other brokers",
                     records,
                     path,
                     member.brokerId(),
@@ -183,7 +184,8 @@ final class BlockTakeover implements AutoCloseable {
             }
             if (!isClosed) {
                 LOG.warn(
-                        "The block WAL {} of broker {}, epoch {}, could not be brought in; its partitions wait, it is tried again: {}",
+                        "Failed to take over block WAL {} of broker {} (epoch {}); its partitions stay "
+                + "offline until a retry succeeds: {}",
                         path,
                         member.brokerId(),
                         member.brokerEpoch(),
@@ -195,7 +197,7 @@ final class BlockTakeover implements AutoCloseable {
     /** Returns how many records were brought in. */
     private long takeOver(MemberState member, Path path) {
         // What it skips because objects hold it, or because its stream is gone, is judged by a copy that is new enough.
-        Waiting.onTries("A read of the metadata", COMMAND_TRIES, COMMAND_TIMEOUT, parts.metadata.controller()::barrier);
+        Waiting.onTries("a metadata read", COMMAND_TRIES, COMMAND_TIMEOUT, parts.metadata.controller()::barrier);
         WalImport brought = new WalImport(
                 new WalImport.Target(member.brokerId(), member.brokerEpoch()),
                 parts.store,
@@ -216,11 +218,11 @@ final class BlockTakeover implements AutoCloseable {
         try (BlockWal wal = BlockWal.open(config, device, uncommitted(brought), services)) {
             WalSeal seal = brought.finish();
             Waiting.onTries(
-                    "Making broker " + member.brokerId() + "'s records known",
+                    "the commit of the WAL records of broker " + member.brokerId(),
                     COMMAND_TRIES,
                     COMMAND_TIMEOUT,
                     () -> parts.metadata.controller().importWal(member.brokerId(), member.brokerEpoch(), seal));
-            Waiting.on("Emptying the WAL " + path, COMMAND_TIMEOUT, wal.trim(wal.endLsn()));
+            Waiting.on("the trim of WAL " + path, COMMAND_TIMEOUT, wal.trim(wal.endLsn()));
             return brought.records();
         }
     }
@@ -247,8 +249,8 @@ final class BlockTakeover implements AutoCloseable {
         close(device);
         throw new FreshetException(
                 ErrorKind.INVALID,
-                "It is not the WAL that broker " + member.brokerId() + " used last, " + known.word() + " (" + verdict
-                        + "): put that one there");
+                "This is not the WAL that broker " + member.brokerId() + " last used, " + known.word() + " (" + verdict
+                        + "); put that WAL at this path");
     }
 
     private static void close(BlockDevice device) {
@@ -262,7 +264,7 @@ final class BlockTakeover implements AutoCloseable {
     private RecoveryVisitor uncommitted(RecoveryVisitor visitor) {
         return (lsn, streamId, leaderEpoch, baseOffset, endOffset, payload) -> {
             if (isClosed) {
-                throw new FreshetException(ErrorKind.UNAVAILABLE, "This broker stops");
+                throw new FreshetException(ErrorKind.UNAVAILABLE, "The broker is shutting down");
             }
             Optional<StreamState> stream = parts.metadata.manifests().stream(streamId);
             if (stream.isPresent()

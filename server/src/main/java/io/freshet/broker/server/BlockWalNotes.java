@@ -73,7 +73,7 @@ final class BlockWalNotes implements AutoCloseable {
                 .noteLanes(registration.brokerId, registration.brokerEpoch, lanes)
                 .whenComplete((done, error) -> {
                     if (error != null) {
-                        LOG.info("The quorum was not told how far the block WAL is: {}", error.getMessage());
+                        LOG.info("Failed to report the block WAL position to the metadata quorum: {}", error.getMessage());
                     }
                 });
     }
@@ -91,9 +91,10 @@ final class BlockWalNotes implements AutoCloseable {
     public void close() {
         timer.cancel();
         try {
-            Waiting.on("The last note on the block WAL", LAST_NOTE_TIMEOUT, note(true));
+            Waiting.on("the final report of the block WAL position", LAST_NOTE_TIMEOUT, note(true));
         } catch (FreshetException e) {
-            LOG.debug("The next start will look for the block WAL", e);
+            LOG.debug("Failed to report the final block WAL position; the next startup will require "
+                + "the block WAL", e);
         }
     }
 }

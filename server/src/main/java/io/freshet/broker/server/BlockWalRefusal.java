@@ -16,27 +16,27 @@ import java.util.Set;
 /** Says why a broker does not start with the block WAL that it found: where, what was expected, what is at stake, and the ways out. */
 record BlockWalRefusal(Path path, LastStart last, Known known, FoundBlockWal found) {
     FreshetException of(BlockWalVerdict verdict) {
-        String text = "Broker " + last.brokerId() + " does not start, and has changed nothing: " + what(verdict)
+        String text = "Broker " + last.brokerId() + " cannot start and has not changed any data: " + what(verdict)
                 + (known.mayHoldRecords() ? atStake() : ".") + way(verdict);
         return new FreshetException(ErrorKind.INVALID, text);
     }
 
     private String what(BlockWalVerdict verdict) {
         return switch (verdict) {
-            case MISSING -> "the block WAL that it used last, " + expected() + ", is missing: there is none at " + path;
+            case MISSING -> "the block WAL that it last used, " + expected() + ", is missing at " + path;
             case OLDER -> "the block WAL at " + path + " is an older copy (" + foundWord() + ") of " + expected();
             case OTHER -> "the block WAL at " + path + " is " + foundWord() + ", not " + expected();
             case FOREIGN ->
                 "the block WAL at " + path + " is " + foundWord() + " of broker " + found.brokerId()
                         + (found.clusterId().isEmpty() ? "" : " of cluster " + found.clusterId())
-                        + ", not this broker's of cluster "
+                        + " and does not belong to this broker of cluster "
                         + last.metadata().clusterId() + (known.word().isEmpty() ? "" : ", which used " + expected());
-            case CONTINUE, FORMAT -> throw new IllegalStateException(verdict + " is no refusal");
+            case CONTINUE, FORMAT -> throw new IllegalStateException(verdict + " is not a rejection");
         };
     }
 
     private String expected() {
-        return known.mark() == null ? "that of the last start (" + known.word() + ")" : known.word();
+        return known.mark() == null ? "the WAL of the previous run (" + known.word() + ")" : known.word();
     }
 
     private String foundWord() {
@@ -45,8 +45,8 @@ record BlockWalRefusal(Path path, LastStart last, Known known, FoundBlockWal fou
     }
 
     private String atStake() {
-        return ". " + expected() + " may hold acknowledged records that no object has: " + last.atStake()
-                + "; how far they went only that WAL knows.";
+        return ". " + expected() + " may contain acknowledged records that are not in the object store: " + last.atStake()
+                + ". Their end offsets are recorded only in that WAL.";
     }
 
     private String way(BlockWalVerdict verdict) {
@@ -58,10 +58,10 @@ record BlockWalRefusal(Path path, LastStart last, Known known, FoundBlockWal fou
         if (found.mark() != null && !isKept) {
             words.add(foundWord());
         }
-        return " Mount the volume or put back the file that this broker used last, or name its place by "
-                + FreshetKeys.WAL_PATH + ", and start again. To give up "
-                + (isKept ? "what the copy does not have" : "all that is only there") + ", for good, start with "
+        return " Mount the volume, restore the file that this broker last used, or set "
+                + FreshetKeys.WAL_PATH + " to its location, and then restart the broker. To permanently discard "
+                + (isKept ? "the records that are missing from the copy" : "all records that are stored only in that WAL") + ", start the broker with "
                 + WalKeys.WAL_BLOCK_ABANDON + "=" + String.join(",", words)
-                + " (with freshet up: --override); it has no effect later";
+                + " (with freshet up, use --override). The setting has no effect on later restarts";
     }
 }

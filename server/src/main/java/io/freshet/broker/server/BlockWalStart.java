@@ -99,7 +99,8 @@ final class BlockWalStart implements AutoCloseable {
         }
         if (known.mayHoldRecords() && givenUp.contains(known.word())) {
             LOG.warn(
-                    "What the block WAL {} held is given up, as {} says, but for what {} still has: {}",
+                    "Discarding the records of block WAL {} as requested by {}, except those that {} "
+                + "still contains. Affected partitions: {}",
                     known.word(),
                     WalKeys.WAL_BLOCK_ABANDON,
                     path,
@@ -136,7 +137,7 @@ final class BlockWalStart implements AutoCloseable {
             try {
                 Files.deleteIfExists(path);
             } catch (IOException e) {
-                LOG.warn("The new, empty file {} could not be removed; it does no harm", path, e);
+                LOG.warn("Failed to delete the newly created empty file {}; the file is harmless", path, e);
             }
         }
     }
@@ -169,7 +170,7 @@ final class BlockWalStart implements AutoCloseable {
                 if (e.kind() != ErrorKind.UNAVAILABLE || i >= tries) {
                     throw e;
                 }
-                LOG.info("The block WAL is tried again in a second: {}", e.getMessage());
+                LOG.info("Failed to reopen the block WAL; retrying in 1 second: {}", e.getMessage());
                 Waiting.forAMoment(TAKEN_PAUSE, new CompletableFuture<>());
             }
         }
@@ -211,8 +212,8 @@ final class BlockWalStart implements AutoCloseable {
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Cannot make the WAL's directory " + directory + " (" + e.getMessage()
-                            + "); check its rights, or set " + FreshetKeys.WAL_PATH,
+                    "Cannot create the WAL directory " + directory + " (" + e.getMessage()
+                            + "); check its permissions or set " + FreshetKeys.WAL_PATH,
                     e);
         }
     }

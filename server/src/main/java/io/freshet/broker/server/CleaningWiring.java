@@ -34,11 +34,11 @@ record CleaningWiring(ServerConfig config, Runtime runtime) {
             return;
         }
         ExecutorService thread = Threads.pool("freshet-cleaning", 1, QUEUE);
-        opened.add("key compaction thread", () -> Threads.stop(thread, Duration.ofSeconds(10)));
+        opened.add("log compaction thread", () -> Threads.stop(thread, Duration.ofSeconds(10)));
         CompactionParts parts = CompactionWiring.parts(
                 config, runtime, thread, new CompactionWiring.Around(store, metadata, streams, brokerEpoch));
         LogCleaning cleaning = opened.add(
-                "key compaction",
+                "log compaction",
                 new LogCleaning(
                         () -> CleaningConfig.of(new CleanerConfig(liveValues)),
                         parts,

@@ -33,13 +33,13 @@ record CompactionWiring(ServerConfig config, Runtime runtime) {
                 kafka.getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS),
                 config.nodeId());
         opened.add(
-                "sweeping of WAL slots",
+                "WAL slot sweeper",
                 new WalSweeper(sweep, brokerId -> metadata.manifests().wals(brokerId)));
         if (!kafka.getBoolean(FreshetKeys.STORAGE_COMPACTION_ENABLE)) {
             return;
         }
         ExecutorService thread = Threads.pool("freshet-compaction", 1, QUEUE);
-        opened.add("compaction thread", () -> Threads.stop(thread, Duration.ofSeconds(10)));
+        opened.add("object compaction thread", () -> Threads.stop(thread, Duration.ofSeconds(10)));
         CompactionParts parts = parts(config, runtime, thread, new Around(store, metadata, streams, brokerEpoch));
         opened.add(
                 "compaction",

@@ -41,12 +41,12 @@ final class Departure {
         }
         long beganNs = clock.nanoTime();
         try {
-            await("the move of this broker's partitions", timeout, membership.leave(), membership.lease(), clock);
+            await("the handover of this broker's partitions", timeout, membership.leave(), membership.lease(), clock);
             LOG.info(
-                    "This broker leads nothing any more, after {} ms",
+                    "Handed over all partitions of this broker in {} ms",
                     TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - beganNs));
         } catch (FreshetException e) {
-            LOG.warn("This broker stops though it leads partitions: {}", e.getMessage());
+            LOG.warn("Shutting down although this broker still leads partitions: {}", e.getMessage());
         }
     }
 
@@ -66,7 +66,7 @@ final class Departure {
             }
             if (!lease.isHeld()) {
                 throw new FreshetException(
-                        ErrorKind.UNAVAILABLE, what + " was given up: the cluster does not answer this broker");
+                        ErrorKind.UNAVAILABLE, what + " was abandoned because the cluster is not responding to this broker");
             }
             Waiting.forAMoment(LOOK, future);
         }

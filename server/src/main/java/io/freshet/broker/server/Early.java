@@ -56,7 +56,7 @@ final class Early<T extends AutoCloseable> implements AutoCloseable {
         try {
             part = opening.join();
         } catch (CompletionException e) {
-            LOG.debug("Nothing to close: the opening failed", e);
+            LOG.debug("Nothing to close because the resource failed to open", e);
             return;
         }
         try {

@@ -59,8 +59,8 @@ public final class EndOfService {
             if (!ownership.isCurrent(image)) {
                 end(new FreshetException(
                         ErrorKind.FENCED,
-                        "The cluster does not know this process as " + ownership
-                                + " any more: another one has registered under its id, or it was taken out"));
+                        "This process is no longer registered as " + ownership
+                                + ": another process registered with the same ID, or the broker was unregistered"));
             }
         });
     }
@@ -72,7 +72,7 @@ public final class EndOfService {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 "The metadata engine failed (" + error.getMessage()
-                        + "): look at the log above and at the disk, then start the node again",
+                        + "). Check the preceding log entries and the disk, and then restart the node",
                 error);
     }
 
@@ -112,7 +112,7 @@ public final class EndOfService {
         }
         if (looksInDoubt == 0 && !failure.isDone()) {
             LOG.warn(
-                    "This node waits up to {} s to see whether its session is over: {}",
+                    "Waiting up to {} s to confirm that this node's session has expired: {}",
                     PATIENCE_MS / 1000,
                     reason.getMessage());
         }
@@ -121,7 +121,7 @@ public final class EndOfService {
 
     private synchronized void end(FreshetException reason) {
         if (!failure.isDone()) {
-            LOG.error("This node stops: {}", reason.getMessage());
+            LOG.error("Shutting down this node: {}", reason.getMessage());
             Lease held = lease;
             hadNoLease = held != null && !held.isHeld();
             announcement.accept(reason.getMessage());

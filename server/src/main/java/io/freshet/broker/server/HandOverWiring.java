@@ -33,7 +33,7 @@ final class HandOverWiring {
             MovingPartitions moving,
             OpenedParts opened) {
         ExecutorService thread = Threads.pool("freshet-handover", 1, QUEUE);
-        opened.add("hand-over thread", () -> Threads.stop(thread, Duration.ofSeconds(5)));
+        opened.add("handover thread", () -> Threads.stop(thread, Duration.ofSeconds(5)));
         int brokerId = config.nodeId();
         HandOvers handOvers = opened.add(
                 "hand-overs",

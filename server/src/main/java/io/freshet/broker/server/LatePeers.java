@@ -34,7 +34,7 @@ final class LatePeers implements BrokerRequests, AutoCloseable {
         synchronized (this) {
             if (isClosed) {
                 return CompletableFuture.failedFuture(
-                        new FreshetException(ErrorKind.UNAVAILABLE, "This broker is stopping; ask another one"));
+                        new FreshetException(ErrorKind.UNAVAILABLE, "This broker is shutting down; send the request to another broker"));
             }
             peers = opened;
             if (peers == null) {

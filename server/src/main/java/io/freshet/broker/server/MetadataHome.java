@@ -96,7 +96,7 @@ final class MetadataHome {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     FreshetKeys.METADATA_MIRROR + "=" + config.values().get(FreshetKeys.METADATA_MIRROR)
-                            + " is for a node that is the only voter of its quorum, which node " + config.nodeId()
+                            + " requires the node to be the only voter of its quorum, but node " + config.nodeId()
                             + " is not; set it to off");
         }
         return MirrorMode.OFF;

@@ -100,8 +100,8 @@ final class MetadataWiring {
      */
     QuorumNode start(Optional<MirrorSettings> mirror, OpenedParts opened) {
         QuorumNode node = launch(mirror, opened);
-        Waiting.on("the metadata quorum", QUORUM_TIMEOUT, node.ready());
-        Waiting.on("the ACLs", READY_TIMEOUT, rights.loaded());
+        Waiting.on("the connection to the metadata quorum", QUORUM_TIMEOUT, node.ready());
+        Waiting.on("the initial load of the ACLs", READY_TIMEOUT, rights.loaded());
         return node;
     }
 
@@ -112,7 +112,7 @@ final class MetadataWiring {
         Optional<PeerRequests> peers = isAlone()
                 ? Optional.empty()
                 : Optional.of(opened.add(
-                        "requests to peers",
+                        "peer client",
                         PeerRequests.open(controllers(), "peer-client-" + config.nodeId(), 1, runtime.clock())));
         QuorumNode node = opened.add("metadata", open(mirror));
         rights.follow(node);
@@ -121,16 +121,16 @@ final class MetadataWiring {
         node.addListener((delta, image) -> configurations.set(image.configs()));
         listener.ifPresent(bound -> bound.serve(node, brokerConfigs, forward, rights.rights()));
         if (quorum.isController()) {
-            opened.add("controller's registration", registering(node)).tell();
+            opened.add("controller registration", registering(node)).tell();
         }
         opened.add(
-                "metadata mirror", () -> Waiting.on("The last write of the mirror", FLUSH_TIMEOUT, node.flushMirror()));
+                "metadata mirror", () -> Waiting.on("the final write of the metadata mirror", FLUSH_TIMEOUT, node.flushMirror()));
         return node;
     }
 
     private ControllerListener bindListener(OpenedParts opened) {
         ListenerSecurities securities = opened.add(
-                "security of controller listeners",
+                "controller listener security",
                 ListenerSecurities.open(config.kafka(), quorum.listeners(), null, runtime.clock()));
         return opened.add("controller listener", ControllerListener.bind(config, securities, runtime));
     }
@@ -238,11 +238,11 @@ final class MetadataWiring {
                 config.kafka().rack().orElse(null),
                 lanes);
         RegisteredBroker registered = Waiting.onTries(
-                "the broker's registration",
+                "the broker registration",
                 REGISTRATION_TRIES,
                 READY_TIMEOUT,
                 () -> node.controller().registerBroker(spec));
-        Waiting.on("the broker's own image", READY_TIMEOUT, node.awaitOffset(registered.offset()));
+        Waiting.on("the catch-up of the broker's metadata", READY_TIMEOUT, node.awaitOffset(registered.offset()));
         return registered;
     }
 

@@ -40,14 +40,14 @@ record MetricsWiring(ServerConfig config, Runtime runtime) {
                 () -> streams.failedLanes().size()));
         PeerListener listener = config.brokerPeers();
         LatePeers peers = opened.add(
-                "questions to brokers",
+                "broker query client",
                 new LatePeers(() -> PeerRequests.open(
                         PeerConnections.to(listener, config.kafka()),
                         "lag-of-groups-" + config.nodeId(),
                         QUESTIONS_IN_FLIGHT,
                         runtime.clock())));
         ExecutorService thread = Threads.pool("freshet-group-lag", 1, WAITING);
-        opened.add("lag of groups", () -> Threads.stop(thread, Duration.ofSeconds(5)));
+        opened.add("group lag thread", () -> Threads.stop(thread, Duration.ofSeconds(5)));
         GroupLags lags = new GroupLags(
                 kafka.groupCoordinator(),
                 new GroupLags.Sources(

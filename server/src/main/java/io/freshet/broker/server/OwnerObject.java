@@ -39,7 +39,7 @@ public record OwnerObject(Optional<StoreOwner> said, Optional<String> mirrored) 
     }
 
     private static Optional<StoreOwner> ownerOf(ObjectStore store) {
-        List<ObjectStat> found = Waiting.on("Listing " + StoreOwner.KEY, TIMEOUT, store.list(StoreOwner.KEY, "", 1))
+        List<ObjectStat> found = Waiting.on("the listing of " + StoreOwner.KEY, TIMEOUT, store.list(StoreOwner.KEY, "", 1))
                 .objects();
         if (found.isEmpty() || !found.get(0).key().equals(StoreOwner.KEY)) {
             return Optional.empty();
@@ -48,11 +48,11 @@ public record OwnerObject(Optional<StoreOwner> said, Optional<String> mirrored) 
         if (found.get(0).sizeBytes() > StoreOwner.MAX_BYTES) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
-                    where + " has " + found.get(0).sizeBytes() + " bytes, more than any owner needs; restore it");
+                    where + " has " + found.get(0).sizeBytes() + " bytes, which is too large for an owner object; restore the object");
         }
         ByteBuffer content = ByteBuffer.allocate((int) found.get(0).sizeBytes());
         if (content.hasRemaining()) {
-            Waiting.on("Reading " + StoreOwner.KEY, TIMEOUT, store.read(StoreOwner.KEY, 0, content));
+            Waiting.on("the read of " + StoreOwner.KEY, TIMEOUT, store.read(StoreOwner.KEY, 0, content));
         }
         return Optional.of(StoreOwner.decode(content.array(), where));
     }
@@ -60,7 +60,7 @@ public record OwnerObject(Optional<StoreOwner> said, Optional<String> mirrored) 
     /** Names the owner of a store that has none; false if somebody else did. */
     static boolean claim(ObjectStore store, StoreOwner owner) {
         return Waiting.on(
-                        "Claiming " + store.describe(),
+                        "the claim of " + store.describe(),
                         TIMEOUT,
                         store.putIfAbsent(StoreOwner.KEY, List.of(ByteBuffer.wrap(owner.encode()))))
                 == PutOutcome.CREATED;
@@ -74,12 +74,12 @@ public record OwnerObject(Optional<StoreOwner> said, Optional<String> mirrored) 
      */
     public static void handOver(ObjectStore store, StoreOwner owner, boolean dropsMirror) {
         Waiting.on(
-                "Writing the owner of " + store.describe(),
+                "the write of the owner object in " + store.describe(),
                 TIMEOUT,
                 store.put(StoreOwner.KEY, List.of(ByteBuffer.wrap(owner.encode()))));
         if (dropsMirror) {
             Waiting.on(
-                    "Deleting " + MirrorKeys.CLUSTER,
+                    "the deletion of " + MirrorKeys.CLUSTER,
                     TIMEOUT,
                     new ObjectMirrorStore(store).delete(List.of(MirrorKeys.CLUSTER)));
         }

@@ -29,7 +29,7 @@ record QuorumReads(MetadataNode node) implements StateSource {
         return node.keepsEverything()
                 ? node.manifests().objects(afterObjectId, limit)
                 : Waiting.on(
-                        "The leader's answer about objects",
+                        "the request for the object list to the quorum leader",
                         TIMEOUT,
                         node.controller().readObjects(afterObjectId, limit));
     }
@@ -49,7 +49,7 @@ record QuorumReads(MetadataNode node) implements StateSource {
         return node.keepsEverything()
                 ? node.manifests().objectStates(objectIds)
                 : Waiting.on(
-                        "The leader's answer about objects",
+                        "the request for the object states to the quorum leader",
                         TIMEOUT,
                         node.controller().readObjectStates(objectIds));
     }
@@ -107,7 +107,7 @@ record QuorumReads(MetadataNode node) implements StateSource {
 
     private ManifestPages ask(List<From> from, int limitPerStream, int limit) {
         return Waiting.on(
-                "The leader's answer about manifests",
+                "the request for the manifests to the quorum leader",
                 TIMEOUT,
                 node.controller().readManifests(new ManifestQuery(0, false, from, limitPerStream, limit)));
     }

@@ -73,11 +73,11 @@ final class ShareWiring {
         this.groupConfigs = GroupCoordination.Sources.configs(parts.config());
         int threads = Math.max(2, java.lang.Runtime.getRuntime().availableProcessors());
         this.executor = Threads.pool("share-groups", threads, QUEUE);
-        opened.add("threads of share groups", () -> Threads.stop(executor, STOP_TIMEOUT));
-        this.timer = opened.add("timer of share groups", new OnDemand<>(this::newTimer, ShareWiring::close));
+        opened.add("share group threads", () -> Threads.stop(executor, STOP_TIMEOUT));
+        this.timer = opened.add("share group timer", new OnDemand<>(this::newTimer, ShareWiring::close));
         this.coordination = opened.add("share coordinator", ShareCoordination.start(parts));
         this.persister =
-                opened.add("state of share groups", new StatePersister(this::newPersister, coordination, executor));
+                opened.add("share group state persister", new StatePersister(this::newPersister, coordination, executor));
     }
 
     private Persister newPersister() {
@@ -91,7 +91,7 @@ final class ShareWiring {
     }
 
     private static void close(Timer timer) {
-        Utils.closeQuietly(timer, "timer of share groups");
+        Utils.closeQuietly(timer, "share group timer");
     }
 
     /** Serves share consumers from now on. */
@@ -106,7 +106,7 @@ final class ShareWiring {
                 (metrics, reader) -> DefaultShareGroupDLQManager.instance(
                         client("share-dead-letters"), coordinators(), parts.time(), timer.get(), metrics, reader),
                 executor,
-                found -> Waiting.on("finding a share group's first record by its time", SEARCH_TIMEOUT, found),
+                found -> Waiting.on("the timestamp lookup of a share group's start offset", SEARCH_TIMEOUT, found),
                 rights,
                 parts.time());
         opened.add("share consumers", ShareApis.register(router, shares, coordination));
@@ -119,7 +119,7 @@ final class ShareWiring {
     /** What the group coordinator asks. */
     GroupCoordination.Sources sources() {
         PartitionEnds ends = opened.add(
-                "ends of partitions",
+                "partition end offset client",
                 new PartitionEnds(() -> new NetworkPartitionMetadataClient(
                         cache,
                         () -> client("partition-ends"),

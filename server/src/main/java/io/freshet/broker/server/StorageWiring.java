@@ -84,7 +84,7 @@ final class StorageWiring {
     }
 
     private static String checkOf(ObjectStore store) {
-        return "The start-up check of the object store " + store.describe();
+        return "the startup check of the object store " + store.describe();
     }
 
     /**
@@ -111,7 +111,7 @@ final class StorageWiring {
         var kafka = config.kafka();
         BlockCacheConfig cacheConfig = BlockCacheConfig.ofCapacity(kafka.getLong(FreshetKeys.CACHE_BLOCK_BYTES));
         ExecutorService cacheGrowth = Threads.pool("freshet-cache-growth", 1, 1);
-        opened.add("cache growth's thread", () -> Threads.stop(cacheGrowth, Duration.ofSeconds(5)));
+        opened.add("cache growth thread", () -> Threads.stop(cacheGrowth, Duration.ofSeconds(5)));
         BlockCache blocks =
                 new BlockCache(cacheConfig, store, openDiskTier(cacheConfig, opened), cacheGrowth, runtime.meters());
         CatchUpPace pace = opened.add(
@@ -186,7 +186,7 @@ final class StorageWiring {
                         writer,
                         readers,
                         runtime.meters()));
-        opened.add("disk cache's threads", () -> {
+        opened.add("disk cache threads", () -> {
             Threads.stop(writer, Duration.ofSeconds(5));
             Threads.stop(readers, Duration.ofSeconds(5));
         });

@@ -191,7 +191,8 @@ final class StoreAdmission {
 
     private StoreMark inherit(String clusterId) {
         LOG.info(
-                "{} is cluster {}'s from now on: its metadata were rebuilt from the store, which was cluster {}'s",
+                "{} now belongs to cluster {}, whose metadata was rebuilt from the object store; "
+                + "the previous owner was cluster {}",
                 opened.store().describe(),
                 clusterId,
                 owner.clusterId().orElse(""));
@@ -218,7 +219,8 @@ final class StoreAdmission {
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.UNAVAILABLE,
                         StoreOwner.KEY + " in " + opened.store().describe()
-                                + " was there a moment ago and is gone; find out who deletes it, and start again"));
+                                + " was deleted during startup; find out what deletes it, and then restart the "
+                + "broker"));
         if (!winner.clusterId().equals(cluster.clusterId())) {
             throw refusal.another(cluster.clusterId(), winner.clusterId(), directory());
         }
@@ -235,7 +237,7 @@ final class StoreAdmission {
                 return new Found(newest, missing);
             }
             List<ObjectState> states = Waiting.on(
-                    "The quorum's answer about objects",
+                    "the request for the object states to the metadata quorum",
                     TIMEOUT,
                     metadata.controller().readObjectStates(missing));
             if (look == LOOKS || states.stream().allMatch(state -> state == ObjectState.LIVE)) {
@@ -251,7 +253,7 @@ final class StoreAdmission {
         List<Long> missing = new ArrayList<>();
         for (int i = 0; i < objects.size(); i++) {
             long sizeBytes = objects.get(i).sizeBytes();
-            boolean isThere = Waiting.on("Looking up the newest objects", TIMEOUT, stats.get(i))
+            boolean isThere = Waiting.on("the lookup of the newest objects", TIMEOUT, stats.get(i))
                     .filter(stat -> stat.sizeBytes() == sizeBytes)
                     .isPresent();
             if (!isThere) {
@@ -272,7 +274,7 @@ final class StoreAdmission {
 
     private List<ObjectStat> listed(String prefix, int limit) {
         ObjectStore store = opened.store();
-        return Waiting.on("Listing " + store.describe(), TIMEOUT, store.list(prefix, "", limit))
+        return Waiting.on("the listing of " + store.describe(), TIMEOUT, store.list(prefix, "", limit))
                 .objects();
     }
 
@@ -292,7 +294,7 @@ final class StoreAdmission {
             return Optional.empty();
         }
         List<ObjectState> states = Waiting.on(
-                "The quorum's answer about objects",
+                "the request for the object states to the metadata quorum",
                 TIMEOUT,
                 metadata.controller()
                         .readObjectStates(old.stream()

@@ -27,36 +27,37 @@ record StoreRefusal(String uri, String store) {
 
     FreshetException another(String clusterId, String owner, Path directory) {
         return refused("The object store " + store + " belongs to cluster " + owner + ", but directory " + directory
-                + " is of cluster " + clusterId
-                + ". Two clusters on one store destroy each other's objects: give this one a"
-                + " bucket, prefix or folder of its own (" + FreshetKeys.STORAGE_URI
-                + "), or correct the directory. If cluster "
-                + owner + " is gone for good, hand its store over: " + claim(clusterId) + " --from " + owner);
+                + " belongs to cluster " + clusterId
+                + ". Two clusters that share an object store destroy each other's objects. Give "
+                + "this cluster its own bucket, prefix or directory (" + FreshetKeys.STORAGE_URI
+                + "), or correct the metadata directory. If cluster "
+                + owner + " no longer exists, transfer ownership of its object store: " + claim(clusterId) + " --from " + owner);
     }
 
     FreshetException oldMirror(String mirrored, String owner) {
         return refused(
-                "The object store " + store + " belongs to cluster " + owner + ", but the metadata mirror in it is of"
-                        + " cluster " + mirrored
-                        + ", which had it before: nothing was restored. Start with the metadata directory of"
-                        + " cluster " + owner + ", or rebuild its metadata: bin/freshet storage fsck --rebuild");
+                "The object store " + store + " belongs to cluster " + owner + ", but its metadata mirror belongs to the previous owner, cluster " + mirrored
+                        + ". Nothing was restored. Start with the metadata directory of cluster " + owner + ", or rebuild its metadata: bin/freshet storage fsck --rebuild");
     }
 
     FreshetException ownedButUnformatted(String owner, Path directory) {
         return refused("The object store " + store + " belongs to cluster " + owner + ", but directory " + directory
-                + " is not formatted. Correct the directory; or give a new cluster a bucket, prefix or folder of its own ("
-                + FreshetKeys.STORAGE_URI + "); or, if the cluster's metadata are lost, restore them with "
+                + " is not formatted. Correct the metadata directory. For a new cluster, use a "
+                + "separate bucket, prefix or directory ("
+                + FreshetKeys.STORAGE_URI + "). If the cluster's metadata is lost, restore it with "
                 + FreshetKeys.METADATA_MIRROR
-                + "=sync if the store holds a mirror, else with bin/freshet storage fsck --rebuild");
+                + "=sync if the object store contains a mirror, or otherwise with bin/freshet "
+                + "storage fsck --rebuild");
     }
 
     FreshetException usedButUnformatted(String key, Path directory) {
-        return refused("The object store " + store + " holds objects of another cluster (" + key + "), but directory "
+        return refused("The object store " + store + " contains objects of another cluster (" + key + "), but directory "
                 + directory
-                + " is not formatted. Correct the directory; or give a new cluster a bucket, prefix or folder of its own ("
+                + " is not formatted. Correct the metadata directory. For a new cluster, use a "
+                + "separate bucket, prefix or directory ("
                 + FreshetKeys.STORAGE_URI
-                + "); or, if the metadata of these objects are lost, rebuild them: bin/freshet storage"
-                + " fsck --rebuild");
+                + "). If the metadata of these objects is lost, rebuild it: bin/freshet storage "
+                + "fsck --rebuild");
     }
 
     /**
@@ -71,42 +72,49 @@ record StoreRefusal(String uri, String store) {
             boolean canDoWithout) {
         String concerned = partitions.isEmpty()
                 ? ""
-                : ", with the last records of " + partitions.size() + " partitions: "
+                : ", which contain the latest records of " + partitions.size() + " partitions: "
                         + String.join(", ", partitions.subList(0, Math.min(NAMED_PARTITIONS, partitions.size())))
                         + (partitions.size() > NAMED_PARTITIONS ? ", …" : "");
         String wayOut = canDoWithout
-                ? "go on without them: " + claim(clusterId) + " --accept-loss "
+                ? "continue without them: " + claim(clusterId) + " --accept-loss "
                         + lookedUp.get(lookedUp.size() - 1).objectId()
-                : "make a new cluster of what is left: bin/freshet storage fsck --rebuild --accept-loss --bucket '"
+                : "create a new cluster from the remaining data: bin/freshet storage fsck "
+                + "--rebuild --accept-loss --bucket '"
                         + uri + "' --data NEW_DIRECTORY";
-        return refused("The object store " + store + " is not what cluster " + clusterId + " left there: of the "
-                + lookedUp.size() + " newest objects that its metadata name, " + missing.size() + " are missing (ids "
+        return refused("The object store " + store + " does not match the metadata of cluster " + clusterId + ": of the "
+                + lookedUp.size() + " newest objects that the metadata references, " + missing.size() + " are missing (IDs "
                 + missing + concerned
-                + "). Is the volume not mounted, is it another bucket, or an older copy? Bring back"
-                + " the store with these objects; nothing was written into this one. If they are lost for good, "
+                + "). The volume may not be mounted, or this may be a different bucket or an older "
+                + "copy. Restore the object store that contains these objects; nothing was written "
+                + "to this one. If they are permanently lost, "
                 + wayOut);
     }
 
     FreshetException strangers(String clusterId, String key) {
-        return refused("The object store " + store + " holds objects that cluster " + clusterId + " does not know ("
+        return refused("The object store " + store + " contains objects that are unknown to cluster " + clusterId + " ("
                 + key
-                + "), and does not say whose they are. Give this cluster a bucket, prefix or folder of its own ("
-                + FreshetKeys.STORAGE_URI + "). If nobody needs these objects, say so, and they are deleted in time: "
+                + ") and has no recorded owner. Give this cluster its own bucket, prefix or "
+                + "directory ("
+                + FreshetKeys.STORAGE_URI + "). If these objects are not needed, claim the object store, and they will "
+                + "eventually be deleted: "
                 + claim(clusterId) + " --accept-loss 0");
     }
 
     FreshetException emptied(String clusterId) {
-        return refused("The object store " + store + " does not say whose it is, but cluster " + clusterId
-                + " has a store that does. Is the volume not mounted, or is it another bucket? Bring back the store. Nothing"
-                + " was written. If it is lost for good, go on without it: " + claim(clusterId) + " --accept-loss 0");
+        return refused("The object store " + store + " has no recorded owner, but cluster " + clusterId
+                + " has already claimed an object store. The volume may not be mounted, or this "
+                + "may be a different bucket. Restore the original object store. Nothing was "
+                + "written. If it is permanently lost, continue without it: " + claim(clusterId) + " --accept-loss 0");
     }
 
     FreshetException second(String clusterId) {
         return refused("The object store " + store + " belongs to cluster " + clusterId
-                + ", but is not the one that its brokers use: they have another. Is the volume not mounted, or does "
+                + ", but the cluster's brokers use a different object store. The volume may not be "
+                + "mounted, or "
                 + FreshetKeys.STORAGE_URI
-                + " name another place than that of the other brokers? Nothing was written. If the"
-                + " other store is lost for good, stop all brokers and go on with this one: " + claim(clusterId)
+                + " may point to a different location than on the other brokers. Nothing was "
+                + "written. If the other object store is permanently lost, stop all brokers and "
+                + "continue with this one: " + claim(clusterId)
                 + " --accept-loss 0");
     }
 }

@@ -63,7 +63,7 @@ final class TakeoverWiring {
         if (config.walPathOf(config.nodeId()).isPresent()) {
             long timeoutMs = config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS) / 8;
             opened.add(
-                    "takeover of block WALs",
+                    "block WAL takeover",
                     new BlockTakeover(
                             new BlockTakeover.Parts(
                                     config.nodeId(), timeoutMs, metadata, devices, store, registry, format, services),
@@ -77,7 +77,7 @@ final class TakeoverWiring {
                 (job, durationMs) -> metadata.controller().leaseJob(job, config.nodeId(), brokerEpoch, durationMs));
         long retentionMs = config.kafka().getLong(WalKeys.WAL_S3_FENCE_RETENTION_MS);
         opened.add(
-                "reclaim of sealed WALs",
+                "sealed WAL reclamation",
                 new WalReclaim(new WalReclaim.Config(RECLAIM_PERIOD_MS, retentionMs), parts, services));
     }
 

@@ -35,7 +35,7 @@ final class TransactionWiring {
         PeerListener reached = config.brokerPeers();
         this.listener = reached.name();
         this.peers = opened.add(
-                "requests to brokers",
+                "inter-broker client",
                 PeerRequests.open(
                         PeerConnections.to(reached, config.kafka()),
                         "broker-" + config.nodeId(),

@@ -92,7 +92,7 @@ final class WalWiring {
         List<StorageParts.Lane> lanes = new ArrayList<>();
         s3CapacityBytes = blockWal.s3CapacityBytes();
         blockWal.take().ifPresent(device -> {
-            hintAtUnnamed(WalKeys.BLOCK, config.walPath() + " has records");
+            hintAtUnnamed(WalKeys.BLOCK, config.walPath() + " contains records");
             lanes.add(new StorageParts.Lane(
                     WalKeys.BLOCK,
                     visitor -> openBlock(device, visitor, brokerEpoch),
@@ -100,9 +100,9 @@ final class WalWiring {
         });
         boolean hasS3Wals = !registry.wals(config.nodeId()).isEmpty();
         if (settings.runs(WalKeys.S3) || hasS3Wals) {
-            hintAtUnnamed(WalKeys.S3, "the metadata knows s3 lanes of earlier starts");
+            hintAtUnnamed(WalKeys.S3, "the metadata lists S3 WALs from earlier runs");
             ExecutorService executor = Threads.pool("freshet-wal-s3", S3_THREADS, S3_QUEUE);
-            opened.add("s3 lane threads", () -> Threads.stop(executor, Duration.ofSeconds(10)));
+            opened.add("S3 WAL threads", () -> Threads.stop(executor, Duration.ofSeconds(10)));
             lanes.add(new StorageParts.Lane(WalKeys.S3, visitor -> openS3(store, registry, brokerEpoch, executor)));
         }
         lanes.sort(Comparator.comparing(lane -> !lane.name().equals(settings.defaultLane())));
@@ -112,8 +112,8 @@ final class WalWiring {
     private void hintAtUnnamed(String lane, String why) {
         if (!settings.runs(lane)) {
             LOG.info(
-                    "The WAL lane {} is not in {}, but {}: it is opened for the records that it may hold, and no topic"
-                            + " uses it",
+                    "WAL lane {} is not listed in {}, but {}. Opening it only to recover its "
+                + "records; no topic writes to it",
                     lane,
                     WalKeys.WAL_LANES,
                     why);
@@ -130,7 +130,7 @@ final class WalWiring {
     private WriteAheadLog reopenBlock(long brokerEpoch) {
         BlockWal failed = blockWal;
         if (failed == null) {
-            throw new IllegalStateException("The block lane is reopened before it was opened");
+            throw new IllegalStateException("Cannot reopen the block WAL before it has been opened");
         }
         BlockWal renewed =
                 BlockWal.openAnew(blockConfig(brokerEpoch), devices.reopen(config.walPath()), failed, blockServices());
@@ -153,7 +153,7 @@ final class WalWiring {
     /** What earlier WALs of the lane hold is read when the streams are opened, like that of other brokers. */
     private WriteAheadLog openS3(ObjectStore store, WalRegistry registry, long brokerEpoch, ExecutorService executor) {
         S3Wal opened = Waiting.on(
-                "opening the s3 WAL lane",
+                "the opening of the S3 WAL",
                 S3_OPEN_TIMEOUT,
                 S3Wal.open(
                         s3Config(brokerEpoch),

@@ -35,7 +35,7 @@ class ListingTest {
 
     @Test
     void whatCannotBeSortedByIsNamed() {
-        assertThatThrownBy(() -> page(Map.of("sort", "colour"))).hasMessageContaining("none of length, name");
+        assertThatThrownBy(() -> page(Map.of("sort", "colour"))).hasMessageContaining("valid values are length, name");
         assertThatThrownBy(() -> page(Map.of("page", "two"))).hasMessageContaining("page=two");
     }
 }

@@ -92,13 +92,14 @@ public final class Round {
                 throw new FreshetException(
                         ErrorKind.INVALID,
                         "The record at offset " + record.offset() + " in partition " + record.partition() + " of "
-                                + record.topic() + " does not fit into the table. " + converted.reason()
-                                + ". Let such records go to dead letters (" + RowSettings.ERRORS
+                                + record.topic() + " cannot be written to the table. " + converted.reason()
+                                + ". Send such records to the dead-letter table (" + RowSettings.ERRORS
                                 + "=table), or publish the topic to another table with --table");
             case skip -> {
                 if (count.skipped == 0) {
                     LOG.warn(
-                            "Skipping records that do not fit, first at offset {} in partition {} of {}: {}",
+                            "Skipping records that cannot be written to the table, starting at offset {} in "
+                + "partition {} of {}: {}",
                             record.offset(),
                             record.partition(),
                             record.topic(),

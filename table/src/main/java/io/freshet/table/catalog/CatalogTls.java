@@ -23,7 +23,7 @@ public final class CatalogTls implements TLSConfigurer {
             context = factory.sslContext();
         } catch (KafkaException e) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "The client's settings ssl.… cannot be used: " + e.getMessage(), e);
+                    ErrorKind.INVALID, "Invalid ssl.* client configuration: " + e.getMessage(), e);
         }
     }
 
@@ -31,7 +31,7 @@ public final class CatalogTls implements TLSConfigurer {
     public SSLContext sslContext() {
         SSLContext made = context;
         if (made == null) {
-            throw new IllegalStateException("initialize comes first");
+            throw new IllegalStateException("initialize must be called first");
         }
         return made;
     }

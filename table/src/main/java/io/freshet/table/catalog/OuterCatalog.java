@@ -44,8 +44,8 @@ public final class OuterCatalog {
             FreshetException known = CatalogErrors.of(e);
             throw new FreshetException(
                     known.kind(),
-                    "The catalog of tables at " + outer + " cannot be opened: " + known.getMessage()
-                            + "; see table.catalog. in the server's settings",
+                    "Cannot open the table catalog at " + outer + ": " + known.getMessage()
+                            + "; check table.catalog.* in the broker configuration",
                     e);
         }
     }
@@ -80,9 +80,9 @@ public final class OuterCatalog {
         } catch (SQLException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "no driver knows this address. Put the JAR of the database's JDBC driver into lib/table of each"
-                            + " broker's installation, such as that of org.postgresql:postgresql from Maven Central, and"
-                            + " start it again",
+                    "no JDBC driver accepts this URL. Add the database's JDBC driver JAR (for "
+                + "example, org.postgresql:postgresql from Maven Central) to lib/table in each "
+                + "broker's installation, and restart the broker",
                     e);
         }
     }

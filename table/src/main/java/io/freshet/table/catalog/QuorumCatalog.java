@@ -124,7 +124,7 @@ public final class QuorumCatalog extends BaseMetastoreCatalog implements Support
                 return true;
             }
         }
-        throw new CommitFailedException("%s is changed by others all the time; try again", name);
+        throw new CommitFailedException("%s is being modified concurrently; retry the operation", name);
     }
 
     @Override
@@ -143,13 +143,13 @@ public final class QuorumCatalog extends BaseMetastoreCatalog implements Support
                 return;
             }
         }
-        throw new CommitFailedException("%s is changed by others all the time; try again", from);
+        throw new CommitFailedException("%s is being modified concurrently; retry the operation", from);
     }
 
     @Override
     public void createNamespace(Namespace namespace, Map<String, String> properties) {
         if (namespace.isEmpty() || !Arrays.stream(namespace.levels()).allMatch(EntryNames::isPossible)) {
-            throw new IllegalArgumentException("'" + namespace + "' cannot be the name of a namespace");
+            throw new IllegalArgumentException("'" + namespace + "' is not a valid namespace name");
         }
         String name = CatalogNames.of(namespace);
         boolean isThere = store.entries(name).containsKey(name);

@@ -80,7 +80,7 @@ final class QuorumTable extends BaseMetastoreTableOperations {
             if (base == null) {
                 throw new AlreadyExistsException("Table already exists: %s", table);
             }
-            throw new CommitFailedException("Table %s was changed by others meanwhile", table);
+            throw new CommitFailedException("Table %s was modified concurrently", table);
         }
     }
 

@@ -45,7 +45,7 @@ record SyncedFile(String location, Path path) implements OutputFile {
             Files.createDirectories(folder);
             return new Stream(FileChannel.open(path, options), folder);
         } catch (FileAlreadyExistsException e) {
-            throw new AlreadyExistsException(e, "There is a file %s already", path);
+            throw new AlreadyExistsException(e, "File already exists: %s", path);
         } catch (IOException e) {
             throw new RuntimeIOException(e, "Cannot write %s", path);
         }

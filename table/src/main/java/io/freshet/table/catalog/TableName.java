@@ -22,7 +22,8 @@ public record TableName(List<String> parts) {
         if (parts.size() < 2 || !parts.stream().allMatch(TableName::isName)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "'" + text + "' is no name of a table: write namespace.table, each of letters, digits, _ and -");
+                    "'" + text + "' is not a valid table name; use namespace.table, where both parts contain only "
+                + "letters, digits, _ and -");
         }
         return new TableName(parts);
     }

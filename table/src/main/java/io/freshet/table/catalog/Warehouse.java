@@ -116,9 +116,9 @@ public final class Warehouse implements AutoCloseable {
         } catch (RuntimeException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "No catalog of tables answers at " + address.node() + ": " + e.getMessage()
+                    "Cannot reach a table catalog at " + address.node() + ": " + e.getMessage()
                             + (e.getCause() == null ? "" : " (" + e.getCause().getMessage() + ")")
-                            + "; name a broker's HTTP listener (http.listener) with --http",
+                            + "; specify a broker's HTTP listener (http.listener) with --http",
                     e);
         }
     }
@@ -130,7 +130,7 @@ public final class Warehouse implements AutoCloseable {
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Cannot make the folder " + folder + " (" + e + "); name another --warehouse",
+                    "Cannot create the directory " + folder + " (" + e + "); specify another directory with --warehouse",
                     e);
         }
         return connect(folder, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true));
@@ -141,8 +141,8 @@ public final class Warehouse implements AutoCloseable {
         if (!Files.isRegularFile(folder.resolve(CATALOG_FILE))) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "There is no warehouse in " + folder.toAbsolutePath().normalize() + " (no " + CATALOG_FILE
-                            + "); name the folder that tables were published to");
+                    "No warehouse found in " + folder.toAbsolutePath().normalize() + " (no " + CATALOG_FILE
+                            + "); specify the directory that the tables were published to");
         }
         return connect(folder, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true));
     }
@@ -171,7 +171,8 @@ public final class Warehouse implements AutoCloseable {
                     throw new FreshetException(
                             ErrorKind.UNAVAILABLE,
                             "Cannot open the catalog " + folder.resolve(CATALOG_FILE) + ": " + reason(e)
-                                    + "; is it a SQLite file that this user may write, on a local disk?",
+                                    + "; check that it is a SQLite file on a local disk and that this user can write "
+                + "to it",
                             e);
                 }
             }
@@ -190,7 +191,7 @@ public final class Warehouse implements AutoCloseable {
         } catch (NoSuchTableException e) {
             throw new FreshetException(
                     ErrorKind.MISSING,
-                    "There is no table " + name + " in " + where + "; see --table and --warehouse",
+                    "Table " + name + " does not exist in " + where + "; check --table and --warehouse",
                     e);
         }
     }
@@ -260,7 +261,7 @@ public final class Warehouse implements AutoCloseable {
         if (!areTablesWanted.getAsBoolean()) {
             throw new FreshetException(
                     ErrorKind.MISSING,
-                    "The topic of " + name + " is gone, or no table any more; see freshet table info");
+                    "The topic of " + name + " was deleted or is no longer published as a table; see freshet table info");
         }
     }
 

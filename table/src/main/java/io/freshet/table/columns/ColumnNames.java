@@ -21,13 +21,13 @@ final class ColumnNames {
         }
         Text.requireWhole(name, path);
         if (parent.isEmpty() && MetadataColumns.isMetadataColumn(name)) {
-            throw Unfit.field(path, "has a name that Iceberg keeps for itself");
+            throw Unfit.field(path, "has a name that is reserved by Iceberg");
         }
         Map<String, String> taken = new HashMap<>();
         columns.forEach(column -> taken.put(common(column.name()), column.name()));
         String other = taken.get(common(name));
         if (other != null) {
-            throw Unfit.field(path, "and the column " + other + " have names that engines cannot tell apart");
+            throw Unfit.field(path, "and the column " + other + " have names that query engines cannot distinguish");
         }
     }
 

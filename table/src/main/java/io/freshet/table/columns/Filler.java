@@ -75,7 +75,7 @@ public abstract class Filler {
         @Override
         public Record fillPresent(Object value) {
             if (!(value instanceof Map<?, ?> fields)) {
-                throw Unfit.field(path, "is no object, and its column is one");
+                throw Unfit.field(path, "is not an object, but its column is a struct");
             }
             Record row = empty.copy();
             fields.forEach((name, field) -> {
@@ -118,7 +118,7 @@ public abstract class Filler {
         @Override
         public Object fillPresent(Object value) {
             if (!(value instanceof List<?> list)) {
-                throw Unfit.field(path, "is no array, and its column is one");
+                throw Unfit.field(path, "is not an array, but its column is a list");
             }
             List<@Nullable Object> filled = new ArrayList<>(list.size());
             for (Object element : list) {
@@ -147,7 +147,7 @@ public abstract class Filler {
         @Override
         public Object fillPresent(Object value) {
             if (!(value instanceof Map<?, ?> map)) {
-                throw Unfit.field(path, "is no map, and its column is one");
+                throw Unfit.field(path, "is not a map, but its column is a map");
             }
             Map<Object, @Nullable Object> filled = new HashMap<>();
             map.forEach((key, one) -> filled.put(Objects.requireNonNull(keys.fill(key)), values.fill(one)));

@@ -62,7 +62,7 @@ public final class InferredType {
 
     private static Type ofLarge(BigInteger number, String path) {
         if (number.abs().toString().length() > TypeMerge.MAX_DECIMAL_DIGITS) {
-            throw Unfit.field(path, "is a number of more than " + TypeMerge.MAX_DECIMAL_DIGITS + " digits");
+            throw Unfit.field(path, "is a number with more than " + TypeMerge.MAX_DECIMAL_DIGITS + " digits");
         }
         return Types.DecimalType.of(TypeMerge.MAX_DECIMAL_DIGITS, 0);
     }

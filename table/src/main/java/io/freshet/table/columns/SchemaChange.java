@@ -53,7 +53,7 @@ public record SchemaChange(Schema before, List<Step> steps, Arrangement arrangem
         if (!isSame) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "The columns of " + transaction.table().name() + " were changed by others in the meantime");
+                    "The columns of " + transaction.table().name() + " were modified concurrently");
         }
     }
 

@@ -56,10 +56,10 @@ final class SimpleFiller extends Filler {
                             .truncatedTo(ChronoUnit.MICROS);
                 case TIMESTAMP -> timestamp(value);
                 case UUID -> value instanceof UUID id ? id : uuid((String) value);
-                default -> throw new ClassCastException("no value has the type " + type);
+                default -> throw new ClassCastException("Unsupported column type " + type);
             };
         } catch (ClassCastException | ArithmeticException | DateTimeException | IllegalArgumentException e) {
-            throw Unfit.field(path, "has a value that its column of the type " + type + " cannot hold");
+            throw Unfit.field(path, "has a value that cannot be stored in a column of type " + type);
         }
     }
 
@@ -71,7 +71,7 @@ final class SimpleFiller extends Filler {
         double number = ((Number) value).doubleValue();
         if (!(value instanceof Double || value instanceof Float)
                 && new BigDecimal(value.toString()).compareTo(new BigDecimal(number)) != 0) {
-            throw new ArithmeticException("a double cannot count so far");
+            throw new ArithmeticException("the value cannot be represented exactly as a double");
         }
         return number;
     }
@@ -79,7 +79,7 @@ final class SimpleFiller extends Filler {
     private static float exactFloat(Object value) {
         double number = exactDouble(value);
         if (Double.compare((float) number, number) != 0) {
-            throw new ArithmeticException("a float is not that exact");
+            throw new ArithmeticException("the value cannot be represented exactly as a float");
         }
         return (float) number;
     }
@@ -99,7 +99,7 @@ final class SimpleFiller extends Filler {
         byte[] bytes = new byte[value.remaining()];
         value.duplicate().get(bytes);
         if (bytes.length != length) {
-            throw new IllegalArgumentException("another length");
+            throw new IllegalArgumentException("wrong length");
         }
         return bytes;
     }
@@ -118,7 +118,7 @@ final class SimpleFiller extends Filler {
     private static UUID uuid(String text) {
         UUID id = UUID.fromString(text);
         if (!id.toString().equalsIgnoreCase(text)) {
-            throw new IllegalArgumentException("no UUID");
+            throw new IllegalArgumentException("not a UUID");
         }
         return id;
     }

@@ -73,10 +73,10 @@ public final class TypeMerge {
         try {
             columns = TypeUtil.indexByName(merged).size();
         } catch (ValidationException | IllegalArgumentException e) {
-            throw Unfit.because("Two of its fields have the same name once it is written with dots: " + e.getMessage());
+            throw Unfit.because("Two fields have the same dotted path: " + e.getMessage());
         }
         if (columns > MAX_COLUMNS) {
-            throw Unfit.because("Its new fields would give the table more than " + MAX_COLUMNS + " columns");
+            throw Unfit.because("The record's new fields would exceed the table's limit of " + MAX_COLUMNS + " columns");
         }
     }
 
@@ -191,7 +191,7 @@ public final class TypeMerge {
         }
         Type wider = wider(have, want, field.fieldId() < 0);
         if (wider == null) {
-            throw Unfit.field(path, "is of the type " + want + ", and its column of the type " + have);
+            throw Unfit.field(path, "has type " + want + ", but its column has type " + have);
         }
         return wider.equals(have) ? have : wider;
     }

@@ -14,7 +14,7 @@ public final class Unfit {
     }
 
     static FreshetException field(String path, String reason) {
-        return because((path.isEmpty() ? "The whole" : "The field " + path) + " " + reason);
+        return because((path.isEmpty() ? "The top-level value" : "The field " + path) + " " + reason);
     }
 
     /** The name of {@code field} within {@code parent}. */

@@ -47,12 +47,13 @@ final class CommitGuard implements SnapshotAncestryValidator {
         refusal = null;
         Optional<StreamHead> found = StreamHead.newest(ancestors);
         if (isIn(ancestors)) {
-            return refuse(Refusal.LANDED, "the commit " + to.commitId() + " is in the table already");
+            return refuse(Refusal.LANDED, "the commit " + to.commitId() + " is already in the table");
         }
         if (!isClaimHeld.getAsBoolean()) {
             return refuse(
                     Refusal.DROPPED,
-                    "Somebody has aborted this backfill, or begun another one. The table is as it was before");
+                    "This backfill was aborted or superseded by another backfill. The table is "
+                + "unchanged");
         }
         if (found.isPresent()) {
             StreamHead head = found.get();
@@ -62,7 +63,7 @@ final class CommitGuard implements SnapshotAncestryValidator {
             }
             String expected = from.head().map(StreamHead::commitId).orElse("none");
             return head.commitId().equals(expected)
-                    || refuse(Refusal.MOVED, "the newest commit is " + head.commitId() + ", not " + expected);
+                    || refuse(Refusal.MOVED, "the latest commit is " + head.commitId() + ", not " + expected);
         }
         // No ancestor tells. What was concluded from elsewhere holds for the very snapshot that was looked at, and no
         // other.

@@ -73,7 +73,7 @@ public final class CommitStream {
 
     private FreshetException dropped(NoSuchTableException e) {
         return new FreshetException(
-                ErrorKind.MISSING, "Somebody has dropped the table " + table.name() + " meanwhile", e);
+                ErrorKind.MISSING, "The table " + table.name() + " was dropped during the operation", e);
     }
 
     /** The tag may also be newer than the rows, after a rollback. Only the rows themselves can tell. */
@@ -84,17 +84,18 @@ public final class CommitStream {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "The table " + table.name()
-                            + " has rows, but no snapshot that says up to which offsets: it was written by"
-                            + " others, or its history was expired together with the tag " + HEAD_TAG
+                            + " has rows but no snapshot with published offsets: it was written by another "
+                + "application, or its snapshots were expired together with the tag " + HEAD_TAG
                             + ". Publish to a new table with --table");
         }
-        LOG.info("The history of {} has no offsets any more; comparing all rows with its tag", table.name());
+        LOG.info("The snapshot history of {} no longer contains published offsets; comparing all "
+                + "rows with the tagged snapshot", table.name());
         if (!head.isExactly(RowScan.of(table))) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The history of the table " + table.name()
-                            + " no longer says up to which offsets it goes, and its rows"
-                            + " are not those of the tag " + HEAD_TAG + ". Roll it back to snapshot "
+                    "The snapshot history of the table " + table.name()
+                            + " no longer contains published offsets, and its rows differ from those of the "
+                + "tag " + HEAD_TAG + ". Roll the table back to snapshot "
                             + tagged.snapshotId()
                             + ", which has the tag, or publish to a new table with --table");
         }
@@ -126,13 +127,13 @@ public final class CommitStream {
                 throw new FreshetException(
                         ErrorKind.FENCED,
                         "Another publisher has taken over the table " + table.name() + " (" + guard.errorMessage()
-                                + ", this one " + to.epoch() + "). Nothing is lost; let only one run for each table",
+                                + ", this publisher has epoch " + to.epoch() + "). No data was lost; run only one publisher per table",
                         e);
             }
             if (guard.refusal() == CommitGuard.Refusal.DROPPED) {
                 throw new FreshetException(ErrorKind.INVALID, guard.errorMessage(), e);
             }
-            LOG.info("The table {} has moved: {}", table.name(), guard.errorMessage());
+            LOG.info("The table {} was modified concurrently: {}", table.name(), guard.errorMessage());
             return Optional.empty();
         } catch (RuntimeException e) {
             return Optional.of(resolve(to, e));
@@ -181,19 +182,20 @@ public final class CommitStream {
             error.addSuppressed(e);
             throw new FreshetException(
                     ErrorKind.INDETERMINATE,
-                    "The table " + table.name() + " does not answer, so whether its last commit was taken is unknown: "
-                            + error + ". Publish again when it does: that continues from what the table has",
+                    "The table " + table.name() + " is not responding, so the outcome of the last commit is unknown: "
+                            + error + ". Publish again when the table is available; publishing resumes from the last "
+                + "committed offsets",
                     error);
         }
         for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
             if (StreamHead.isOf(snapshot, to.commitId())) {
-                LOG.info("The commit {} is in {} in spite of {}", to.commitId(), table.name(), error.toString());
+                LOG.info("Commit {} to {} succeeded despite the error {}", to.commitId(), table.name(), error.toString());
                 return new TablePosition(Optional.of(to), snapshot.snapshotId());
             }
         }
         throw new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "The table " + table.name() + " did not take a commit: " + error + "; try again",
+                "The commit to the table " + table.name() + " failed: " + error + "; retry the operation",
                 error);
     }
 }

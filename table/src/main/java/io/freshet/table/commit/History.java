@@ -48,7 +48,7 @@ public final class History {
         try {
             expire(table);
         } catch (RuntimeException e) {
-            LOG.warn("Old snapshots of {} stay until the next attempt: {}", table.name(), e.toString());
+            LOG.warn("Failed to expire old snapshots of {}; will retry later: {}", table.name(), e.toString());
         }
     }
 }

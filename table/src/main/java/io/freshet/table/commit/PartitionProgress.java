@@ -34,8 +34,8 @@ public record PartitionProgress(
         if (isNegative || next - start < rows + lost + deadLetters + skipped) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
-                    rows + " rows, " + lost + " lost, " + deadLetters + " unfit and " + skipped
-                            + " skipped records cannot lie in the offsets [" + start + ", " + next
+                    rows + " rows, " + lost + " lost, " + deadLetters + " rejected and " + skipped
+                            + " skipped records are inconsistent with the offset range [" + start + ", " + next
                             + ")");
         }
     }

@@ -44,7 +44,7 @@ public final class Rearranging {
                 return true;
             } catch (ValidationException | CommitFailedException e) {
                 if (!guard.isRefused) {
-                    LOG.info("{} stays as it is for now: {}", table.name(), e.getMessage());
+                    LOG.info("Postponing the rewrite of {}: {}", table.name(), e.getMessage());
                     return false;
                 }
             }

@@ -49,7 +49,7 @@ public final class RightOfWay {
         long beganNs = clock.nanoTime();
         while (isAsked() && !isStopped.getAsBoolean()) {
             if (clock.nanoTime() - beganNs >= LONGEST_WAIT.toNanos()) {
-                LOG.info("{} is published again: the correction that it waited for has not come", table.name());
+                LOG.info("Resuming publishing to {} after timing out waiting for a repair operation", table.name());
                 end();
                 return;
             }
@@ -63,7 +63,7 @@ public final class RightOfWay {
         try {
             step.run();
         } catch (RuntimeException e) {
-            LOG.debug("{} of {} stays as it is", PROPERTY, table.name(), e);
+            LOG.debug("Failed to update property {} of {}", PROPERTY, table.name(), e);
         }
     }
 }

@@ -109,8 +109,8 @@ public record StreamHead(
             throw new FreshetException(
                     ErrorKind.CORRUPT,
                     "Snapshot " + snapshot.snapshotId() + " has a summary that cannot be read (" + e.getMessage()
-                            + "). Roll the table back to the snapshot before it, or publish to a new table with"
-                            + " --table",
+                            + "). Roll the table back to the previous snapshot, or publish to a new table with "
+                + "--table",
                     e);
         }
     }

@@ -54,8 +54,8 @@ final class AvroColumns {
 
     private Node record(Schema schema, String path) {
         if (open.contains(schema.getFullName())) {
-            throw Unfit.because("Its schema has " + schema.getFullName() + " within itself (" + path
-                    + "), and columns have an end");
+            throw Unfit.because("The schema contains the recursive type " + schema.getFullName() + " (" + path
+                    + "), which cannot be mapped to columns");
         }
         open.push(schema.getFullName());
         List<String> names = new ArrayList<>();
@@ -120,7 +120,7 @@ final class AvroColumns {
     private static int index(int count, AvroInput input) {
         int index = input.readInt();
         if (index < 0 || index >= count) {
-            throw Unfit.because("It is not what its schema says: a union has no type " + index);
+            throw Unfit.because("The data does not match its schema: a union has no branch with index " + index);
         }
         return index;
     }

@@ -27,7 +27,7 @@ final class AvroInput {
 
     private void require(long count) {
         if (count < 0 || count > bytes.remaining()) {
-            throw Unfit.because("It is not what its schema says: " + count + " bytes are missing at position "
+            throw Unfit.because("The data does not match its schema: " + count + " bytes are missing at position "
                     + bytes.position() + " of " + bytes.limit());
         }
     }
@@ -35,7 +35,7 @@ final class AvroInput {
     void requireEnd() {
         if (bytes.hasRemaining()) {
             throw Unfit.because(
-                    "It is not what its schema says: " + bytes.remaining() + " bytes are left after its last field");
+                    "The data does not match its schema: " + bytes.remaining() + " bytes remain after the last field");
         }
     }
 
@@ -55,13 +55,13 @@ final class AvroInput {
                 return (value >>> 1) ^ -(value & 1);
             }
         }
-        throw Unfit.because("It is not what its schema says: a number is too long at position " + bytes.position());
+        throw Unfit.because("The data does not match its schema: a varint is too long at position " + bytes.position());
     }
 
     int readInt() {
         long value = readLong();
         if (value != (int) value) {
-            throw Unfit.because("It is not what its schema says: " + value + " is no int");
+            throw Unfit.because("The data does not match its schema: " + value + " is out of range for an int");
         }
         return (int) value;
     }
@@ -100,7 +100,7 @@ final class AvroInput {
             try {
                 StandardCharsets.UTF_8.newDecoder().decode(bytes.slice(start, (int) length));
             } catch (CharacterCodingException e) {
-                throw Unfit.because("It has a string that is not text in UTF-8");
+                throw Unfit.because("The data contains a string that is not valid UTF-8");
             }
         }
         return text;

@@ -17,7 +17,7 @@ final class AvroSchemas {
             schema.references().forEach(reference -> parser.parse(reference.text()));
             return parser.parse(schema.text());
         } catch (AvroRuntimeException e) {
-            throw Unfit.because("Its schema cannot be read: " + e.getMessage());
+            throw Unfit.because("The schema cannot be parsed: " + e.getMessage());
         }
     }
 }

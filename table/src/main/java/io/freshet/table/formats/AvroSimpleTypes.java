@@ -47,7 +47,7 @@ final class AvroSimpleTypes {
             case BYTES -> new Node(Types.BinaryType.get(), input -> ByteBuffer.wrap(input.readBytes()));
             case FIXED -> fixed(schema, meaning);
             case ENUM -> symbols(schema.getEnumSymbols());
-            default -> throw Unfit.because("Its schema has the type " + schema.getType() + " at " + path);
+            default -> throw Unfit.because("The schema has the unsupported type " + schema.getType() + " at " + path);
         };
     }
 
@@ -75,7 +75,7 @@ final class AvroSimpleTypes {
         try {
             return LocalTime.ofNanoOfDay(Math.multiplyExact(count, nanos));
         } catch (DateTimeException | ArithmeticException e) {
-            throw Unfit.because("It has a time of day that no day has: " + count);
+            throw Unfit.because("The data contains a time of day that is out of range: " + count);
         }
     }
 
@@ -95,7 +95,7 @@ final class AvroSimpleTypes {
             Math.multiplyExact(count, unit == ChronoUnit.MILLIS ? 1000 : 1);
             return Instant.EPOCH.plus(count, unit).atOffset(ZoneOffset.UTC);
         } catch (DateTimeException | ArithmeticException e) {
-            throw Unfit.because("It has a timestamp that no column can hold: " + count);
+            throw Unfit.because("The data contains a timestamp that is out of range: " + count);
         }
     }
 
@@ -103,7 +103,7 @@ final class AvroSimpleTypes {
         try {
             return UUID.fromString(text);
         } catch (IllegalArgumentException e) {
-            throw Unfit.because("It has a UUID that is none: " + text);
+            throw Unfit.because("The data contains an invalid UUID: " + text);
         }
     }
 
@@ -122,7 +122,7 @@ final class AvroSimpleTypes {
         return new Node(Types.StringType.get(), input -> {
             int index = input.readInt();
             if (index < 0 || index >= symbols.size()) {
-                throw Unfit.because("It is not what its schema says: an enum has no symbol " + index);
+                throw Unfit.because("The data does not match its schema: an enum has no symbol with index " + index);
             }
             return symbols.get(index);
         });
@@ -130,7 +130,7 @@ final class AvroSimpleTypes {
 
     private static Node decimal(Schema schema, LogicalTypes.Decimal decimal, String path) {
         if (decimal.getPrecision() > MAX_DECIMAL_DIGITS) {
-            throw Unfit.because("Its schema has a decimal of more than " + MAX_DECIMAL_DIGITS + " digits at " + path);
+            throw Unfit.because("The schema has a decimal with more than " + MAX_DECIMAL_DIGITS + " digits at " + path);
         }
         Type type = Types.DecimalType.of(decimal.getPrecision(), decimal.getScale());
         boolean isFixed = schema.getType() == Schema.Type.FIXED;

@@ -35,7 +35,7 @@ record AvroText(Schema schema) {
                     .read(null, DecoderFactory.get().binaryDecoder(bytes, null));
             return json(value, schema);
         } catch (IOException | AvroRuntimeException | IndexOutOfBoundsException e) {
-            throw Unfit.because("It is not what its schema says: " + e.getMessage());
+            throw Unfit.because("The data does not match its schema: " + e.getMessage());
         }
     }
 

@@ -58,18 +58,18 @@ final class DebeziumDecoder implements Decoder {
             return new Decoded(null, null, true, true);
         }
         if (!(value instanceof Map<?, ?> fields) || !(fields.get("op") instanceof String operation)) {
-            throw Unfit.because("It is no change event of Debezium: it has no field op");
+            throw Unfit.because("The value is not a Debezium change event: the field op is missing");
         }
         boolean isDelete = operation.equals("d");
         if (!isDelete && !List.of("c", "r", "u").contains(operation)) {
-            throw Unfit.because("It is an event of the kind " + operation + ", which changes no single row");
+            throw Unfit.because("The change event has the operation " + operation + ", which does not change a single row");
         }
         Object row = fields.get(isDelete ? "before" : "after");
         if (!(row instanceof Map<?, ?> columns)) {
             if (isDelete && row == null) {
                 return new Decoded(null, null, true, true);
             }
-            throw Unfit.because("It does not have the row after the change");
+            throw Unfit.because("The change event does not contain the row after the change");
         }
         ValueSchema schema = event.schema() == null ? null : ofRows.computeIfAbsent(event.schema(), this::ofRow);
         if (isUpsert) {
@@ -84,7 +84,7 @@ final class DebeziumDecoder implements Decoder {
         Type type = event.type();
         NestedField after = type == null ? null : type.asStructType().field("after");
         if (after == null) {
-            throw Unfit.because("Its schema is none of Debezium's: it has no field after");
+            throw Unfit.because("The schema is not a Debezium envelope: the field after is missing");
         }
         List<NestedField> columns = new ArrayList<>(after.type().asStructType().fields());
         if (!isUpsert) {

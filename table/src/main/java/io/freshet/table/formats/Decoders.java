@@ -36,8 +36,8 @@ public record Decoders(Decoder keys, Decoder values) {
                         settings.registry()
                                 .orElseThrow(() -> new FreshetException(
                                         ErrorKind.INVALID,
-                                        "The table has records in the format " + format
-                                                + ", which needs a schema registry: give its address with "
+                                        "The table uses the format " + format
+                                                + ", which requires a schema registry; set its URL with "
                                                 + RowSettings.REGISTRY)),
                         isStopped);
                 yield new RegistryDecoder(registry, SchemaReaders.of(format, subject.isEmpty()), subject);

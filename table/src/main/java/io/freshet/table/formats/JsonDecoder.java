@@ -31,11 +31,11 @@ final class JsonDecoder implements Decoder {
     Object read(byte[] bytes) {
         try (JsonParser parser = json.createParser(bytes)) {
             if (parser.nextToken() == null) {
-                throw Unfit.because("It is empty, which is no JSON");
+                throw Unfit.because("The data is empty, which is not valid JSON");
             }
             Object value = value(parser);
             if (parser.nextToken() != null) {
-                throw Unfit.because("It goes on after the end of its JSON");
+                throw Unfit.because("The data has trailing content after the JSON value");
             }
             return value;
         } catch (IOException e) {
@@ -43,7 +43,7 @@ final class JsonDecoder implements Decoder {
             String reason = e instanceof com.fasterxml.jackson.core.JacksonException broken
                     ? broken.getOriginalMessage()
                     : String.valueOf(e.getMessage());
-            throw new FreshetException(ErrorKind.INVALID, "It is no JSON: " + reason, e);
+            throw new FreshetException(ErrorKind.INVALID, "The data is not valid JSON: " + reason, e);
         }
     }
 
@@ -64,7 +64,7 @@ final class JsonDecoder implements Decoder {
     private static double fraction(JsonParser parser) throws IOException {
         double number = parser.getDoubleValue();
         if (Double.isInfinite(number)) {
-            throw Unfit.because("It has a number beyond what a double holds");
+            throw Unfit.because("The data contains a number that is out of range for a double");
         }
         return number;
     }
@@ -78,7 +78,7 @@ final class JsonDecoder implements Decoder {
             int before = fields.size();
             fields.put(name, value);
             if (fields.size() == before) {
-                throw Unfit.because("It has the field " + name + " twice");
+                throw Unfit.because("The data contains the field " + name + " twice");
             }
         }
         return fields;

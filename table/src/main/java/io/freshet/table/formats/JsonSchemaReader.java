@@ -47,7 +47,7 @@ final class JsonSchemaReader implements SchemaReader {
         try {
             return JSON.readTree(text);
         } catch (JsonProcessingException e) {
-            throw Unfit.because("Its schema is no JSON: " + e.getOriginalMessage());
+            throw Unfit.because("The schema is not valid JSON: " + e.getOriginalMessage());
         }
     }
 
@@ -56,7 +56,7 @@ final class JsonSchemaReader implements SchemaReader {
         @Nullable
         Type type(JsonNode schema, int depth) {
             if (depth > MAX_DEPTH) {
-                throw Unfit.because("Its schema has a type within itself, and columns have an end");
+                throw Unfit.because("The schema contains a recursive type, which cannot be mapped to columns");
             }
             JsonNode reference = schema.path("$ref");
             if (reference.isTextual()) {
@@ -86,7 +86,7 @@ final class JsonSchemaReader implements SchemaReader {
             String name = hash < 0 ? reference : reference.substring(0, hash);
             JsonNode document = name.isEmpty() ? root : others.get(name);
             if (document == null) {
-                throw Unfit.because("Its schema refers to " + reference + ", which the registry does not have");
+                throw Unfit.because("The schema references " + reference + ", which is not in the schema registry");
             }
             JsonNode target = document.at(hash < 0 ? "" : reference.substring(hash + 1));
             return new Document(document, others).type(target, depth + 1);

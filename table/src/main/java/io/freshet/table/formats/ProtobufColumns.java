@@ -65,7 +65,7 @@ final class ProtobufColumns {
             return new Node(node.type(), value -> node.reader().apply(((Message) value).getField(inner)));
         }
         if (open.contains(message.getFullName())) {
-            throw Unfit.because("Its schema has " + message.getFullName() + " within itself, and columns have an end");
+            throw Unfit.because("The schema contains the recursive type " + message.getFullName() + ", which cannot be mapped to columns");
         }
         open.push(message.getFullName());
         Map<FieldDescriptor, Node> fields = new LinkedHashMap<>();
@@ -165,7 +165,7 @@ final class ProtobufColumns {
             Math.multiplyExact(seconds, 1_000_000L);
             return Instant.ofEpochSecond(seconds, nanos).atOffset(ZoneOffset.UTC);
         } catch (DateTimeException | ArithmeticException e) {
-            throw Unfit.because("It has a timestamp that no column can hold: " + seconds + " s");
+            throw Unfit.because("The data contains a timestamp that is out of range: " + seconds + " s");
         }
     }
 }

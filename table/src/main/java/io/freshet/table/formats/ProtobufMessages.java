@@ -62,7 +62,7 @@ record ProtobufMessages(FileDescriptor file, boolean hasIndex) {
                     .toArray(FileDescriptor[]::new);
             return FileDescriptor.buildFrom(ProtobufFile.of(name, parsed), imports, true);
         } catch (DescriptorValidationException | IllegalStateException | IllegalArgumentException e) {
-            throw Unfit.because("Its schema cannot be read: " + e.getMessage());
+            throw Unfit.because("The schema cannot be parsed: " + e.getMessage());
         }
     }
 
@@ -70,7 +70,7 @@ record ProtobufMessages(FileDescriptor file, boolean hasIndex) {
     private static List<Integer> path(AvroInput input) {
         int count = input.readInt();
         if (count < 0 || count > input.remaining()) {
-            throw Unfit.because("It does not say which message of its schema it is");
+            throw Unfit.because("The data does not contain a valid Protobuf message index");
         }
         if (count == 0) {
             return List.of(0);
@@ -87,7 +87,7 @@ record ProtobufMessages(FileDescriptor file, boolean hasIndex) {
         Descriptor message = null;
         for (int index : path) {
             if (index < 0 || index >= messages.size()) {
-                throw Unfit.because("Its schema has no message at " + path);
+                throw Unfit.because("The schema has no message at " + path);
             }
             message = messages.get(index);
             messages = message.getNestedTypes();

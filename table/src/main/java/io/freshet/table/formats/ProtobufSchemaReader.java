@@ -44,7 +44,7 @@ final class ProtobufSchemaReader implements SchemaReader {
             try {
                 return Decoded.withSchema(root.reader().apply(DynamicMessage.parseFrom(message, bytes)), schema);
             } catch (InvalidProtocolBufferException e) {
-                throw Unfit.because("It is not what its schema says: " + e.getMessage());
+                throw Unfit.because("The data does not match its schema: " + e.getMessage());
             }
         };
     }

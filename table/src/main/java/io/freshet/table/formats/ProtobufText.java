@@ -26,7 +26,7 @@ record ProtobufText(ProtobufMessages messages) {
         try {
             return object(DynamicMessage.parseFrom(message, Arrays.copyOfRange(bytes, input.position(), bytes.length)));
         } catch (InvalidProtocolBufferException e) {
-            throw Unfit.because("It is not what its schema says: " + e.getMessage());
+            throw Unfit.because("The data does not match its schema: " + e.getMessage());
         }
     }
 

@@ -54,13 +54,13 @@ public final class RegistryChecks implements SchemaChecks {
             @Nullable Long untilNs) {}
 
     /** While the registry is asked. */
-    private static final Answer ASKED = new Answer("it was just asked", null, true, null);
+    private static final Answer ASKED = new Answer("the schema registry lookup is in progress", null, true, null);
 
     @Override
     public @Nullable String problem(Rule rule, ByteBuffer bytes) {
         int begin = bytes.position();
         if (bytes.remaining() < PREFIX_BYTES || bytes.get(begin) != 0) {
-            return "It does not begin with the id of a schema (a zero and 4 bytes)";
+            return "The data does not start with a schema ID (a zero magic byte and a 4-byte ID)";
         }
         Question question = new Question(rule.registry(), rule.subject(), bytes.getInt(begin + 1));
         Answer answer = answers.get(question);
@@ -71,8 +71,8 @@ public final class RegistryChecks implements SchemaChecks {
         if (answer.isSilent) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Whether the schema " + question.id + " belongs to " + rule.subject() + " is not known yet ("
-                            + answer.problem + "): nothing was appended, send it again");
+                    "Cannot yet verify that schema " + question.id + " belongs to subject " + rule.subject() + " ("
+                            + answer.problem + "). Nothing was appended; retry the request");
         }
         return answer.reader == null || !rule.isDecoded() ? answer.problem : unreadable(answer.reader, question, bytes);
     }
@@ -82,9 +82,9 @@ public final class RegistryChecks implements SchemaChecks {
         bytes.duplicate().position(bytes.position() + PREFIX_BYTES).get(rest);
         try {
             JsonNode read = reader.apply(rest);
-            return read.isMissingNode() ? "Nothing follows the id of its schema" : null;
+            return read.isMissingNode() ? "The data is empty after the schema ID" : null;
         } catch (RuntimeException e) {
-            return "It cannot be read by the schema " + question.id + ": " + e.getMessage();
+            return "The data cannot be decoded with schema " + question.id + ": " + e.getMessage();
         }
     }
 
@@ -110,7 +110,7 @@ public final class RegistryChecks implements SchemaChecks {
             SchemaRegistry registry = SchemaRegistry.inPassing(
                     new RegistrySettings(URI.create(question.registry), Optional.empty()), PATIENCE);
             if (!registry.subjects(question.id).contains(question.subject)) {
-                return refused("The schema " + question.id + " is none of the subject " + question.subject);
+                return refused("Schema " + question.id + " is not registered under subject " + question.subject);
             }
             RegisteredSchema schema = registry.byId(question.id);
             return new Answer(null, SchemaTexts.reader(schema).reader(), false, null);
@@ -119,7 +119,7 @@ public final class RegistryChecks implements SchemaChecks {
                     ? refused(String.valueOf(e.getMessage()))
                     : new Answer(String.valueOf(e.getMessage()), null, true, clock.nanoTime() + SILENT_NS);
         } catch (RuntimeException | LinkageError e) {
-            return refused("Its schema cannot be understood: " + e.getMessage());
+            return refused("The schema cannot be parsed: " + e.getMessage());
         }
     }
 

@@ -49,7 +49,7 @@ final class RegistryDecoder implements Decoder {
             return decodeLatest(subject.get(), bytes);
         }
         if (bytes.length < PREFIX_BYTES || bytes[0] != 0) {
-            throw Unfit.because("It does not begin with the id of a schema (a zero and 4 bytes)");
+            throw Unfit.because("The data does not start with a schema ID (a zero magic byte and a 4-byte ID)");
         }
         int id = ByteBuffer.wrap(bytes).getInt(1);
         Schema schema = byId.get(id);
@@ -83,7 +83,7 @@ final class RegistryDecoder implements Decoder {
 
     private Schema read(RegisteredSchema schema) {
         if (!schema.type().equals(reader.schemaType())) {
-            return new Schema(null, "Its schema is of the type " + schema.type() + ", not " + reader.schemaType());
+            return new Schema(null, "The schema has type " + schema.type() + ", not " + reader.schemaType());
         }
         try {
             return new Schema(reader.decoder(schema), "");

@@ -161,7 +161,7 @@ public final class RowConverter {
             return new Converted(record, null, null, "");
         }
         if (rowKey == null) {
-            throw Unfit.because("It does not say which row it is for: " + String.join(", ", keyColumns.names())
+            throw Unfit.because("The record does not identify a row: " + String.join(", ", keyColumns.names())
                     + " must not be null");
         }
         return new Converted(record, isDelete ? null : row, rowKey, "");

@@ -13,7 +13,7 @@ final class SchemaReaders {
             case avro -> new AvroSchemaReader();
             case jsonschema -> new JsonSchemaReader();
             case protobuf -> new ProtobufSchemaReader(hasId);
-            default -> throw new IllegalArgumentException(format + " has no schemas");
+            default -> throw new IllegalArgumentException(format + " does not use schemas");
         };
     }
 }

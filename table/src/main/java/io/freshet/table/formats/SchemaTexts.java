@@ -44,14 +44,14 @@ public final class SchemaTexts implements RecordTexts {
     @Override
     public Text read(String registry, byte[] bytes) {
         if (bytes.length < PREFIX_BYTES || bytes[0] != 0) {
-            throw Unfit.because("It does not begin with the id of a schema (a zero and 4 bytes)");
+            throw Unfit.because("The data does not start with a schema ID (a zero magic byte and a 4-byte ID)");
         }
         Reader reader = reader(new Id(registry, ByteBuffer.wrap(bytes).getInt(1)));
         JsonNode value = reader.reader.apply(Arrays.copyOfRange(bytes, PREFIX_BYTES, bytes.length));
         try {
             return new Text(reader.format, JSON.writeValueAsString(value));
         } catch (JsonProcessingException e) {
-            throw Unfit.because("It cannot be written as JSON: " + e.getOriginalMessage());
+            throw Unfit.because("The data cannot be converted to JSON: " + e.getOriginalMessage());
         }
     }
 
@@ -87,7 +87,7 @@ public final class SchemaTexts implements RecordTexts {
             case "AVRO" -> new Reader(schema.type(), new AvroText(AvroSchemas.parse(schema))::read);
             case "PROTOBUF" -> new Reader(schema.type(), new ProtobufText(ProtobufMessages.of(schema, true))::read);
             case "JSON" -> new Reader(schema.type(), SchemaTexts::json);
-            default -> throw Unfit.because("Its schema is of the unknown type " + schema.type());
+            default -> throw Unfit.because("The schema has the unknown type " + schema.type());
         };
     }
 
@@ -95,7 +95,7 @@ public final class SchemaTexts implements RecordTexts {
         try {
             return JSON.readTree(bytes);
         } catch (IOException e) {
-            throw Unfit.because("It is no JSON");
+            throw Unfit.because("The data is not valid JSON");
         }
     }
 }

@@ -95,7 +95,7 @@ public final class DeadLetters {
             if (attempts > MAX_ATTEMPTS) {
                 throw new FreshetException(
                         ErrorKind.UNAVAILABLE,
-                        "The dead letters " + letters.name() + " are changed by others all the time; try again");
+                        "The dead-letter table " + letters.name() + " is being modified concurrently; retry the operation");
             }
             TablePosition position = stream.read();
             position.head().ifPresent(found -> requireSameTopic(letters, found, head));
@@ -137,7 +137,7 @@ public final class DeadLetters {
         if (!found.topicId().equals(head.topicId())) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The table " + letters.name() + " holds dead letters of another topic, with the id "
+                    "The table " + letters.name() + " contains dead letters of another topic with ID "
                             + found.topicId() + "; rename or drop it, or publish to another table with --table");
         }
     }
@@ -235,8 +235,8 @@ public final class DeadLetters {
         }
         throw new FreshetException(
                 ErrorKind.INVALID,
-                "The table " + letters.name() + " has dead letters from after the rollback of its main table, and no"
-                        + " snapshot from before. Rename it; new letters then go to a new one");
+                "The table " + letters.name() + " contains dead letters from after the rollback point of its main table and has "
+                + "no earlier snapshot. Rename it; new dead letters are then written to a new table");
     }
 
     private static Map<String, DataFile> filesAt(Table letters, long snapshotId) {

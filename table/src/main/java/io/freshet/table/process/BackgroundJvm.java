@@ -73,8 +73,8 @@ public final class BackgroundJvm {
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "No process can be started to write tables: " + e.getMessage()
-                            + "; allow that, or set table.writer.process=false",
+                    "Cannot start the table writer process: " + e.getMessage()
+                            + "; allow the broker to start child processes, or set table.writer.process=false",
                     e);
         }
     }
@@ -99,7 +99,8 @@ public final class BackgroundJvm {
             }
         }
         LOG.warn(
-                "Tables are written at normal priority, which may slow clients. Install or allow: {}",
+                "The table writer runs at normal priority, which may increase client latency. To "
+                + "lower its priority, install or allow this command: {}",
                 String.join(" ", command));
     }
 

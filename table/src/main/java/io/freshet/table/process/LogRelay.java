@@ -33,7 +33,7 @@ final class LogRelay {
                             .atLevel(event.level)
                             .log(event.message.strip()));
         } catch (IOException | UncheckedIOException e) {
-            LOG.debug("The log of the child process has ended", e);
+            LOG.debug("The log stream of the child process was closed", e);
         }
     }
 

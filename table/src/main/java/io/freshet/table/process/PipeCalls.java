@@ -97,7 +97,7 @@ public final class PipeCalls {
                 }
             }
         } catch (IOException e) {
-            LOG.debug("{} cannot be read any more: {}", peer, e.getClass().getName()); // The line may hold secrets.
+            LOG.debug("{} can no longer be read from: {}", peer, e.getClass().getName()); // The line may hold secrets.
         } finally {
             hasEnded = true;
             unanswered.values().forEach(call -> call.completeExceptionally(ended()));
@@ -122,7 +122,7 @@ public final class PipeCalls {
             throw FreshetException.of(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.INDETERMINATE, peer + " is not waited for any longer", e);
+            throw new FreshetException(ErrorKind.INDETERMINATE, peer + " had not responded when the call was interrupted", e);
         } finally {
             unanswered.remove(id);
         }
@@ -149,7 +149,7 @@ public final class PipeCalls {
             FreshetException error =
                     CatalogErrors.of(e instanceof InvocationTargetException thrown ? thrown.getTargetException() : e);
             if (error.kind() == ErrorKind.INTERNAL) {
-                LOG.warn("The call {} has failed", method.getName(), error);
+                LOG.warn("The call {} failed", method.getName(), error);
             }
             return answer.put("error", error.kind().name()).put("message", error.getMessage());
         }
@@ -161,11 +161,11 @@ public final class PipeCalls {
             output.write('\n');
             output.flush();
         } catch (IOException e) {
-            LOG.debug("{} has ended; the end of its output fails all calls", peer, e);
+            LOG.debug("{} has exited; all pending calls will fail when its output closes", peer, e);
         }
     }
 
     private FreshetException ended() {
-        return new FreshetException(ErrorKind.INDETERMINATE, peer + " has ended");
+        return new FreshetException(ErrorKind.INDETERMINATE, peer + " has exited");
     }
 }

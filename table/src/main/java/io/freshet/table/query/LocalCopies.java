@@ -40,9 +40,10 @@ final class LocalCopies {
         if (copiedBytes + wanted > maxBytes) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The files of " + table.name() + " have " + megabytes(wanted)
-                            + " MB in the object store, and a query copies " + megabytes(maxBytes)
-                            + " MB at most; raise --max-copy-mb, or ask an engine that reads the store itself");
+                    "The files of " + table.name() + " take up " + megabytes(wanted)
+                            + " MB in the object store, but a query copies at most " + megabytes(maxBytes)
+                            + " MB; increase --max-copy-mb, or use a query engine that reads the object store "
+                + "directly");
         }
     }
 
@@ -60,8 +61,9 @@ final class LocalCopies {
                     throw new FreshetException(
                             ErrorKind.INVALID,
                             "The file " + original + " of " + table.name()
-                                    + " cannot be read here: the cluster keeps its tables in a folder, so ask on its"
-                                    + " machine, as a user who may read that folder");
+                                    + " cannot be read from here because the cluster stores its tables in a local "
+                + "directory; run the query on the cluster's machine as a user who can read that "
+                + "directory");
                 }
                 Files.createSymbolicLink(here, original);
             } else {

@@ -42,7 +42,7 @@ public record Moment(@Nullable Long snapshotId, @Nullable Instant time) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "The table " + table.name() + " has no snapshot "
-                            + (snapshotId == null ? "of " + time + " or before" : snapshotId)
+                            + (snapshotId == null ? "at or before " + time : snapshotId)
                             + (table.currentSnapshot() == null ? "; it has no rows yet" : "; " + known(table)));
         }
         return Optional.of(found);
@@ -53,7 +53,7 @@ public record Moment(@Nullable Long snapshotId, @Nullable Instant time) {
         for (Snapshot one : SnapshotUtil.currentAncestors(table)) {
             oldest = one;
         }
-        return "the oldest one that is kept is " + oldest.snapshotId() + " of "
+        return "the oldest retained snapshot is " + oldest.snapshotId() + " from "
                 + Instant.ofEpochMilli(oldest.timestampMillis());
     }
 }

@@ -33,15 +33,15 @@ record ParsedQuery(Set<List<String>> tables, boolean wantsTables) {
             }
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Only queries are answered here: begin with SELECT, WITH, DESCRIBE or SHOW TABLES");
+                    "Only queries are supported; start with SELECT, WITH, DESCRIBE or SHOW TABLES");
         }
         JsonNode statements = parsed.path("statements");
         if (statements.size() != 1) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     statements.isEmpty()
-                            ? "There is no query; write one such as \"select * from topics.orders\""
-                            : "There are " + statements.size() + " queries; ask one at a time");
+                            ? "The query is empty; enter a query such as \"select * from topics.orders\""
+                            : "Found " + statements.size() + " queries; run one at a time");
         }
         Set<List<String>> tables = new LinkedHashSet<>();
         Set<String> parts = new HashSet<>();
@@ -58,7 +58,7 @@ record ParsedQuery(Set<List<String>> tables, boolean wantsTables) {
             row.next();
             return new ObjectMapper().readTree(row.getString(1));
         } catch (JsonProcessingException e) {
-            throw new FreshetException(ErrorKind.INTERNAL, "DuckDB's parser gives no JSON: " + e.getMessage(), e);
+            throw new FreshetException(ErrorKind.INTERNAL, "The DuckDB parser returned invalid JSON: " + e.getMessage(), e);
         }
     }
 

@@ -53,8 +53,8 @@ final class Projection {
         }
         throw new FreshetException(
                 ErrorKind.INVALID,
-                "The column " + field.name() + " has the default " + value + " of the type " + field.type()
-                        + ", which cannot be read here; use Spark, or compact the table");
+                "The column " + field.name() + " has the default value " + value + " of type " + field.type()
+                        + ", which freshet query does not support; use Spark, or compact the table");
     }
 
     private String value(Type type, String source, FileColumn file) {

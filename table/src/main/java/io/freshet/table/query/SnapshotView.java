@@ -121,8 +121,8 @@ final class SnapshotView {
         if (file.format() != FileFormat.PARQUET) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The file " + file.location() + " is in the format " + file.format()
-                            + ", and queries here read Parquet; compact the table, or use Spark");
+                    "The file " + file.location() + " has the format " + file.format()
+                            + ", but freshet query reads only Parquet; compact the table, or use Spark");
         }
         return file;
     }
@@ -142,8 +142,9 @@ final class SnapshotView {
             if (column.name().equalsIgnoreCase(FILE) || column.name().equalsIgnoreCase(POSITION)) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        "The table " + table.name() + " has deleted rows and a column " + column.name()
-                                + ", which cannot be read together here; query it once it is compacted, or use Spark");
+                        "The table " + table.name() + " has both deleted rows and a column named " + column.name()
+                                + ", which freshet query cannot read together; query the table after it is "
+                + "compacted, or use Spark");
             }
         }
     }

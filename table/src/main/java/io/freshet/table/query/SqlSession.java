@@ -112,8 +112,8 @@ public final class SqlSession {
         if (settings.moment().snapshotId() != null && parsed.tables().size() > 1) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "A snapshot is one table's, and this query asks "
-                            + parsed.tables().size() + "; say with --as-of as of when to read them");
+                    "A snapshot ID applies to a single table, but this query reads "
+                            + parsed.tables().size() + " tables; use --as-of to specify a point in time instead");
         }
     }
 
@@ -137,7 +137,7 @@ public final class SqlSession {
             }
             execute("CREATE VIEW IF NOT EXISTS " + Sql.name(wanted.parts()) + " AS " + select);
         } else if (!isShort) {
-            throw new FreshetException(ErrorKind.MISSING, "There is no table " + wanted + ". " + known());
+            throw new FreshetException(ErrorKind.MISSING, "Table " + wanted + " does not exist. " + known());
         }
     }
 
@@ -155,11 +155,11 @@ public final class SqlSession {
     private String known() {
         List<TableName> names = warehouse.names();
         if (names.isEmpty()) {
-            return "There are no tables yet: bin/freshet table info says how to make one";
+            return "There are no tables yet; bin/freshet table info explains how to create one";
         }
-        return "There are: "
+        return "Available tables: "
                 + names.stream().limit(MAX_NAMES).map(SqlSession::quoted).collect(Collectors.joining(", "))
-                + (names.size() > MAX_NAMES ? " and others; \"show tables\" lists all" : "");
+                + (names.size() > MAX_NAMES ? " and others; \"show tables\" lists all of them" : "");
     }
 
     /** As a query must write it. */
@@ -250,7 +250,8 @@ public final class SqlSession {
             return text + "\n" + known();
         }
         if (text.startsWith("syntax error at or near \"-\"")) {
-            return text + "\nA name with other signs than letters, digits and _ needs quotes: topics.\"my-topic\"";
+            return text + "\nQuote names that contain characters other than letters, digits and _, for "
+                + "example topics.\"my-topic\"";
         }
         return text;
     }

@@ -64,13 +64,13 @@ public final class SchemaRegistry {
 
     /** INVALID if there is none of this id. */
     public RegisteredSchema byId(int id) {
-        return schema(get("/schemas/ids/" + id, "The registry has no schema with the id " + id));
+        return schema(get("/schemas/ids/" + id, "The schema registry has no schema with ID " + id));
     }
 
     /** The subjects that have the schema of this id; INVALID if there is none. */
     public Set<String> subjects(int id) {
         Set<String> subjects = new HashSet<>();
-        get("/schemas/ids/" + id + "/versions", "The registry has no schema with the id " + id, JsonNode::isArray)
+        get("/schemas/ids/" + id + "/versions", "The schema registry has no schema with ID " + id, JsonNode::isArray)
                 .forEach(version -> subjects.add(version.path("subject").asText()));
         return subjects;
     }
@@ -84,7 +84,7 @@ public final class SchemaRegistry {
         String escaped = URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20");
         return get(
                 "/subjects/" + escaped + "/versions/" + version,
-                "The registry has no schema " + version + " of the subject " + subject);
+                "The schema registry has no version " + version + " of subject " + subject);
     }
 
     private RegisteredSchema schema(JsonNode answer) {
@@ -128,19 +128,19 @@ public final class SchemaRegistry {
                         && NOT_THERE.contains(answer.path("error_code").asInt())) {
                     throw Unfit.because(missing);
                 }
-                problem = "answers with the status " + status
+                problem = "returned HTTP status " + status
                         + (answer.hasNonNull("message")
                                 ? ", " + answer.get("message").asText()
                                 : "");
             } catch (IOException e) {
-                problem = "does not answer: " + e;
+                problem = "is not responding: " + e;
             }
             if (isStopped.getAsBoolean()) {
                 throw new FreshetException(
-                        ErrorKind.UNAVAILABLE, "The schema registry " + settings + " " + problem + "; try again");
+                        ErrorKind.UNAVAILABLE, "The schema registry " + settings + " " + problem + "; retry later");
             }
             if (attempt % ATTEMPTS_PER_WARNING == 0) {
-                LOG.warn("Publishing waits for the schema registry {}, which {}", settings, problem);
+                LOG.warn("Publishing is waiting for the schema registry {}, which {}", settings, problem);
             }
             Threads.pause(PAUSE);
         }

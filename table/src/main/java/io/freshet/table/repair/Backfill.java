@@ -105,7 +105,7 @@ public final class Backfill {
         }
         throw new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "Others change the files or columns of " + table.name() + " all the time: pause it, and try again");
+                "The files or columns of " + table.name() + " are being modified concurrently; pause the table and retry");
     }
 
     private void requireSameTopic(TopicLog log, TablePosition position) {
@@ -113,8 +113,8 @@ public final class Backfill {
         if (!log.identity().id().equals(id)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The table " + table.name() + " holds a topic with the id " + id + ", and the topic "
-                            + log.identity().name() + " has another one: it was deleted and created anew");
+                    "The table " + table.name() + " belongs to a topic with ID " + id + ", but topic "
+                            + log.identity().name() + " has a different ID because it was deleted and re-created");
         }
     }
 
@@ -142,8 +142,8 @@ public final class Backfill {
         if (ranges.isEmpty()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Nothing that the topic still has is published in this range; see --from and --to, and freshet"
-                            + " table info");
+                    "This range contains no published records that the topic still retains; check "
+                + "--from and --to, and see freshet table info");
         }
         return ranges;
     }

@@ -50,7 +50,7 @@ final class Corrector {
         TablePosition position = stream.read();
         if (position.head().isEmpty()) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "Nothing was published to the table " + table.name() + " yet");
+                    ErrorKind.INVALID, "Nothing has been published to the table " + table.name() + " yet");
         }
         settle(position);
         return position;
@@ -61,9 +61,10 @@ final class Corrector {
         if (KeyColumns.of(table).isPresent()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Rows of " + table.name() + " replace others, so " + what
-                            + " could bring old ones back. Go back instead, with freshet table rollback, or to the topic's"
-                            + " beginning with freshet table seek --to earliest: all records since become rows again");
+                    "The table " + table.name() + " is an upsert table, so " + what
+                            + " could restore outdated rows. Instead, roll back with freshet table rollback, "
+                + "or rewind to the start of the topic with freshet table seek --to earliest; all "
+                + "later records are then published again");
         }
     }
 
@@ -135,8 +136,8 @@ final class Corrector {
         }
         throw new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "The table " + table.name() + " is written all the time, and took no correction in " + ATTEMPTS
-                        + " attempts: pause it with freshet table pause, and try again");
+                "The table " + table.name() + " is being written continuously, and the repair failed to commit in " + ATTEMPTS
+                        + " attempts; pause the table with freshet table pause and retry");
     }
 
     /** Commits only if nobody has written since {@code position}; false if somebody has, and publishers then wait for the next attempt. */
@@ -184,7 +185,7 @@ final class Corrector {
         try {
             settle(position);
         } catch (FreshetException e) {
-            LOG.info("The dead letters of {} follow later: {}", table.name(), e.getMessage());
+            LOG.info("Failed to update the dead letters of {}; the next write will update them: {}", table.name(), e.getMessage());
         }
     }
 

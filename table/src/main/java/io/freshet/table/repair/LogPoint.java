@@ -44,8 +44,8 @@ public record LogPoint(Map<Integer, Long> offsets, Optional<Long> everywhere, Op
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "'" + text
-                            + "' is no place in a topic: write an offset (100), offsets of partitions (0:100,1:250), a"
-                            + " time (2026-03-01T12:00:00Z), earliest or latest",
+                            + "' is not a valid position in a topic; use an offset (100), per-partition "
+                + "offsets (0:100,1:250), a timestamp (2026-03-01T12:00:00Z), earliest or latest",
                     e);
         }
     }

@@ -169,10 +169,11 @@ final class Replacement {
         if (after > before) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    (after - before) + " records that are rows now would become dead letters, so nothing was changed. "
+                    (after - before) + " records that are currently rows would become dead letters, so nothing was "
+                + "changed. "
                             + round.firstReason()
-                            + ". Mend the table or the topic's settings first, or let it be so with"
-                            + " --accept-dead-letters");
+                            + ". Fix the table or the topic configuration first, or confirm with "
+                + "--accept-dead-letters");
         }
     }
 

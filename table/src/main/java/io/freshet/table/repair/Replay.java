@@ -56,7 +56,7 @@ public final class Replay {
 
     /** Replays the letters that {@code filter} means. */
     public Done run(LetterFilter filter) {
-        corrector.requireAppend("a dead letter");
+        corrector.requireAppend("replaying a dead letter");
         String commitId = randomness.nextUuid().toString();
         Done last = new Done(0, Map.of());
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -76,7 +76,7 @@ public final class Replay {
             }
         }
         throw new FreshetException(
-                ErrorKind.UNAVAILABLE, "The table " + table.name() + " is changed by others all the time; try again");
+                ErrorKind.UNAVAILABLE, "The table " + table.name() + " is being modified concurrently; retry the operation");
     }
 
     /** The letters as they are now. */

@@ -77,7 +77,7 @@ public final class Seek {
                 if (point.offsets().containsKey(partition)) {
                     throw new FreshetException(
                             ErrorKind.INVALID,
-                            "Nothing of partition " + partition + " is published yet; leave it out of --to");
+                            "No records of partition " + partition + " have been published yet; omit it from --to");
                 }
                 return;
             }
@@ -117,10 +117,11 @@ public final class Seek {
         if (!point.everywhere().equals(Optional.of(0L)) || !isWhole) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Rows of " + table.name() + " replace others, and what they were before is in the topic only: "
+                    "The table " + table.name() + " is an upsert table, and earlier versions of its rows exist only in the topic: "
                             + (isWhole
-                                    ? "go back to its beginning, with --to earliest"
-                                    : "it has deleted its first records. freshet table rollback goes back to a snapshot"));
+                                    ? "rewind to the start of the topic with --to earliest"
+                                    : "the topic has already deleted its earliest records. Use freshet table rollback "
+                + "to return to a snapshot"));
         }
         Map<Integer, Step> steps = new TreeMap<>();
         published.forEach((partition, now) -> {
@@ -143,7 +144,7 @@ public final class Seek {
         }
         throw new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "Publishing goes on all the time: pause " + table.name() + " with freshet table pause, and try again");
+                "Records are being published continuously; pause " + table.name() + " with freshet table pause and retry");
     }
 
     private boolean commit(TablePosition position, Map<Integer, Step> steps, String commitId, int attempt) {

@@ -38,7 +38,7 @@ public enum ColumnFormat {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(buffer).toString();
         } catch (CharacterCodingException e) {
-            throw new FreshetException(ErrorKind.INVALID, "It is not text in UTF-8", e);
+            throw new FreshetException(ErrorKind.INVALID, "The data is not valid UTF-8", e);
         }
     }
 }

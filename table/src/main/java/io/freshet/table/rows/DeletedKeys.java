@@ -137,7 +137,7 @@ public final class DeletedKeys {
                 .findFirst()
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.CORRUPT,
-                        "Rows of " + table.name() + " were deleted by columns that it never had: " + ids));
+                        "Rows of " + table.name() + " were deleted by field IDs that are not in any of its schemas: " + ids));
     }
 
     private void mark(List<FileScanTask> group, Schema columns, StructLikeMap<Long> deletedAt) throws IOException {

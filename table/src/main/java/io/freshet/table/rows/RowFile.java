@@ -95,7 +95,7 @@ public final class RowFile {
                 .findFirst()
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.INVALID,
-                        "The table " + table.name() + " was made with partitions; name a new one with --table"));
+                        "The table " + table.name() + " was created as a partitioned table; specify a new table with --table"));
     }
 
     /** Adds a row of a table whose values have no fields, and returns its digest. */
@@ -142,7 +142,7 @@ public final class RowFile {
     private static FreshetException unwritable(OutputFile output, Exception e) {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "Cannot write " + output.location() + ": " + e.getMessage() + "; see the disk",
+                "Cannot write " + output.location() + ": " + e.getMessage() + "; check the disk",
                 e);
     }
 }

@@ -50,8 +50,8 @@ public final class RowLayout {
     static final String VALUE_FORMAT = "freshet.value-format";
 
     private static final String NAME_TAKEN =
-            "Its value has a field " + KAFKA + " or " + KEY_BESIDE_FIELDS + ", where the table has the record's own";
-    private static final String NO_FIELDS = "Its value is no object with fields, and each column is one of its fields";
+            "The value has a field named " + KAFKA + " or " + KEY_BESIDE_FIELDS + ", which is reserved for the record's metadata or key";
+    private static final String NO_FIELDS = "The value is not an object, so its fields cannot be mapped to columns";
 
     /** A number that no field of a schema has. */
     private static final int NO_SOURCE = 0;
@@ -162,8 +162,8 @@ public final class RowLayout {
     private static FreshetException unfit(String column, @Nullable Type found) {
         return new FreshetException(
                 ErrorKind.INVALID,
-                "Its column " + column + (found == null ? " is missing" : " is of the type " + found)
-                        + ", so records do not fit in; publish to another table with --table");
+                "The table's column " + column + (found == null ? " is missing" : " has type " + found)
+                        + ", so records cannot be written; publish to another table with --table");
     }
 
     public ColumnFormat key() {

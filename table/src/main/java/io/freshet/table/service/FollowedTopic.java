@@ -87,7 +87,7 @@ final class FollowedTopic implements AutoCloseable {
         try {
             parts.writer.maintain(topic);
         } catch (RuntimeException | Error e) {
-            LOG.info("The table of {} is looked after later: {}", topic.topic(), e.toString());
+            LOG.info("Maintenance of the table for topic {} failed and will be retried: {}", topic.topic(), e.toString());
         }
     }
 
@@ -98,13 +98,13 @@ final class FollowedTopic implements AutoCloseable {
                 || error.kind() == ErrorKind.FENCED;
         meters.failed(!isPassing);
         if (isPassing) {
-            LOG.info("The table of {} waits a moment: {}", topic.topic(), error.getMessage());
+            LOG.info("Publishing of topic {} failed with a transient error and will be retried: {}", topic.topic(), error.getMessage());
             return RETRY_MS;
         }
         String reason = TopicSettings.inSettings(String.valueOf(error.getMessage()));
         if (!isPaused) {
             LOG.warn(
-                    "The table of {} is paused, all others go on: {}",
+                    "Paused the table for topic {}; other tables are not affected: {}",
                     topic.topic(),
                     reason,
                     error.kind() == ErrorKind.INTERNAL ? error : null);
@@ -118,7 +118,7 @@ final class FollowedTopic implements AutoCloseable {
     /** The pause may have been another server's. */
     private void goOn() {
         if (isPaused) {
-            LOG.info("The table of {} goes on", topic.topic());
+            LOG.info("Resumed the table for topic {}", topic.topic());
         }
         if (isPaused || !hasAskedForPause) {
             parts.pauses.set(topic, null);

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ProcessWriter implements TableWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessWriter.class);
-    private static final String NAME = "The process that writes tables";
+    private static final String NAME = "The table writer process";
     private static final long IDLE_CHECK_MS = TimeUnit.MINUTES.toMillis(15);
     private static final long EXIT_MS = 2_000;
 
@@ -69,7 +69,7 @@ final class ProcessWriter implements TableWriter {
         Threads.newThread("freshet-table-pipe", () -> serve(started)).start();
         try {
             if (isClosed) {
-                throw new FreshetException(ErrorKind.UNAVAILABLE, "This server stops");
+                throw new FreshetException(ErrorKind.UNAVAILABLE, "The broker is shutting down");
             }
             started.writer.open(
                     BackgroundJvm.systemProperties(),
@@ -80,7 +80,7 @@ final class ProcessWriter implements TableWriter {
             end(process);
             throw e;
         }
-        LOG.info("{} has the id {}", NAME, process.pid());
+        LOG.info("{} started with PID {}", NAME, process.pid());
         return started;
     }
 
@@ -93,7 +93,9 @@ final class ProcessWriter implements TableWriter {
         int code = served.process.onExit().join().exitValue();
         if (!isClosed && !ORDERLY_EXITS.contains(code)) {
             LOG.warn(
-                    "{} has died with exit code {}; the next one goes on from the last commits. Code 3 says that it needs more heap (KAFKA_HEAP_OPTS), and 137 may say that the machine has too little memory",
+                    "{} exited with code {}; a new process will resume from the last commits. Code 3 "
+                + "means that it needs more heap (KAFKA_HEAP_OPTS), and code 137 can mean that the "
+                + "machine is out of memory",
                     NAME,
                     code);
         }

@@ -27,7 +27,7 @@ final class RestErrors {
     static Reply reply(ObjectMapper json, RuntimeException error) {
         int status = status(error);
         if (status == 500 && !(error instanceof CommitStateUnknownException)) {
-            LOG.error("The catalog of tables has failed", error);
+            LOG.error("A table catalog request failed", error);
         }
         ErrorResponse response = ErrorResponse.builder()
                 .responseCode(status)

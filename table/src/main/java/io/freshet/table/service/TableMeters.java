@@ -41,28 +41,29 @@ final class TableMeters implements CommitListener, AutoCloseable {
         this.clock = clock;
         this.wholeUpToNs = clock.nanoTime();
         Tags tags = Tags.of("topic", topic);
-        rows = counter("freshet.table.rows", "Rows that were committed", tags);
-        commits = counter("freshet.table.commits", "Commits that added rows or passed over gaps", tags);
+        rows = counter("freshet.table.rows", "Rows committed", tags);
+        commits = counter("freshet.table.commits", "Commits that added rows or skipped offset gaps", tags);
         failures =
-                counter("freshet.table.failures", "Rounds that failed; the next one begins where the table is", tags);
-        conflicts = counter("freshet.table.conflicts", "Commits refused because the table's offsets had moved", tags);
-        files = counter("freshet.table.files", "Files of rows and of deleted keys that commits have added", tags);
+                counter("freshet.table.failures", "Failed publishing rounds; the next round resumes from the table's last commit", tags);
+        conflicts = counter("freshet.table.conflicts", "Commits rejected because the table's offsets changed concurrently", tags);
+        files = counter("freshet.table.files", "Data files and delete files added by commits", tags);
         appendToVisible = histogram(
                 "freshet.table.append.to.visible",
-                "For each commit: the longest that one of its records can have waited at this publisher",
+                "Per commit, the maximum time that a record may have waited at this publisher",
                 tags);
         eventToVisible = histogram(
                 "freshet.table.event.to.visible",
-                "For each commit: the age of its oldest record, by that record's timestamp",
+                "Per commit, the age of the oldest record based on its timestamp",
                 tags);
         Gauge age = Gauge.builder("freshet.table.age", this, TableMeters::ageSeconds)
-                .description("For how long new records may have been waiting to become rows")
+                .description("Maximum time that new records may have been waiting to be published")
                 .baseUnit("seconds")
                 .tags(tags)
                 .register(registry);
         Gauge paused = Gauge.builder("freshet.table.paused", this, meters -> meters.isPaused ? 1 : 0)
                 .description(
-                        "1 if somebody has to do something, or an operator has paused it; freshet table info says what")
+                        "1 if the table needs operator action or was paused by an operator; freshet "
+                + "table info shows the reason")
                 .tags(tags)
                 .register(registry);
         all = List.of(rows, commits, failures, conflicts, files, appendToVisible, eventToVisible, age, paused);

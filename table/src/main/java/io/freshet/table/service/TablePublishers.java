@@ -78,14 +78,14 @@ final class TablePublishers implements TableService {
             if (isOver) {
                 known.close();
                 LOG.info(
-                        "The table of {} is not published here any more",
+                        "This broker no longer publishes the table for topic {}",
                         known.topic().topic());
             }
             return isOver;
         });
         for (TopicTable topic : wanted) {
             if (!isClosed && !followed.containsKey(topic.topic())) {
-                LOG.info("The table of {} is published here", topic.topic());
+                LOG.info("This broker now publishes the table for topic {}", topic.topic());
                 FollowedTopic added =
                         new FollowedTopic(topic, parts, new TableMeters(host.meters(), host.clock(), topic.topic()));
                 followed.put(topic.topic(), added);
@@ -116,7 +116,7 @@ final class TablePublishers implements TableService {
             });
         } catch (RejectedExecutionException e) {
             waitingRounds.decrementAndGet();
-            LOG.debug("No round for {}: this server stops", topic.topic().topic());
+            LOG.debug("Skipping the publishing round for {} because the broker is shutting down", topic.topic().topic());
         }
     }
 
@@ -135,7 +135,7 @@ final class TablePublishers implements TableService {
                 });
             } catch (RejectedExecutionException e) {
                 LOG.debug(
-                        "{} is not looked after: this server stops",
+                        "Skipping table maintenance for {} because the broker is shutting down",
                         topic.topic().topic());
             }
         });

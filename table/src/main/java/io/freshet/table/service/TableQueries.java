@@ -56,7 +56,7 @@ final class TableQueries {
         String byOperator = TopicSettings.pause(topic);
         return byOperator.isEmpty()
                 ? pauses.reason(topic)
-                : "Paused by an operator " + byOperator + ". It goes on with freshet table resume --topic "
+                : "Paused by an operator " + byOperator + ". To resume, run freshet table resume --topic "
                         + topic.topic();
     }
 

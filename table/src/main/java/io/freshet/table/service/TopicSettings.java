@@ -48,9 +48,9 @@ public final class TopicSettings {
         if (!hasSchemas || !hasIds) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    SCHEMA_POLICY + "=" + policy + " is for records that name their schemas: set "
+                    SCHEMA_POLICY + "=" + policy + " requires records that carry a schema ID; set "
                             + RowSettings.VALUE_FORMAT
-                            + " or " + RowSettings.KEY_FORMAT + " to avro, protobuf or jsonschema, and no "
+                            + " or " + RowSettings.KEY_FORMAT + " to avro, protobuf or jsonschema, and do not set "
                             + RowSettings.SUBJECT);
         }
     }
@@ -62,7 +62,7 @@ public final class TopicSettings {
         if (name.contains(".")) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    NAME + " is '" + name + "': the name of a table has no dots; " + NAMESPACE + " may");
+                    NAME + " is '" + name + "': a table name cannot contain dots; only " + NAMESPACE + " can");
         }
         return TableName.in(namespace, name);
     }

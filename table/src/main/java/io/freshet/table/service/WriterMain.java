@@ -46,11 +46,11 @@ public final class WriterMain implements WriterCalls.OfWriter {
         // What libraries print must not get between the calls.
         System.setOut(new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
         PipeCalls calls = new PipeCalls(
-                "The server", System.in, new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
+                "The broker", System.in, new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
         try {
             calls.serve(WriterCalls.OfWriter.class, new WriterMain(calls.remote(WriterCalls.OfServer.class)));
         } catch (RuntimeException | Error e) {
-            LoggerFactory.getLogger(WriterMain.class).error("The server's calls cannot be answered", e);
+            LoggerFactory.getLogger(WriterMain.class).error("Failed to serve calls from the broker", e);
             System.exit(1);
         }
         System.exit(0);

@@ -34,7 +34,8 @@ public record PartitionField(Transform transform, String column, int width) {
 
     private static final Pattern CALL = Pattern.compile("(\\w+)\\s*\\(\\s*(?:(\\d{1,9})\\s*,\\s*)?([^(),]+?)\\s*\\)");
     private static final String HELP =
-            "; write for example day(created), bucket(16, id): identity, year, month, day, hour, bucket or truncate";
+            "; the supported transforms are identity, year, month, day, hour, bucket and "
+                + "truncate, for example day(created), bucket(16, id)";
 
     /** Parses fields with commas between them; a column alone is taken as it is. */
     static List<PartitionField> parseAll(SettingText setting) {
@@ -52,13 +53,13 @@ public record PartitionField(Transform transform, String column, int width) {
         }
         Matcher call = CALL.matcher(part);
         if (!call.matches()) {
-            throw setting.refused("'" + part + "' is no partition field" + HELP);
+            throw setting.refused("'" + part + "' is not a valid partition field" + HELP);
         }
         Transform transform = setting.oneOf(Transform.class, call.group(1));
         int width = call.group(2) == null ? 0 : Integer.parseInt(call.group(2));
         if (transform.hasWidth() != width > 0) {
             throw setting.refused("'" + part + "' "
-                    + (transform.hasWidth() ? "needs a number above 0 before the column" : "takes no number") + HELP);
+                    + (transform.hasWidth() ? "requires a positive number before the column" : "does not take a number") + HELP);
         }
         return new PartitionField(transform, call.group(3), width);
     }

@@ -22,7 +22,7 @@ public record RegistrySettings(URI url, Optional<String> subject) {
         }
         // The text may hold a password.
         throw new SettingText(setting.name(), "…")
-                .refused("it must be the address of a schema registry, such as http://registry:8081");
+                .refused("it must be the URL of a schema registry, such as http://registry:8081");
     }
 
     /** Without a login that the address may hold. */

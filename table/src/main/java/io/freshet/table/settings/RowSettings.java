@@ -90,7 +90,7 @@ public record RowSettings(
         List<String> columns =
                 Arrays.stream(setting.text().split(",", -1)).map(String::strip).toList();
         if (columns.contains("") || new TreeSet<>(columns).size() < columns.size()) {
-            throw setting.refused("it must name columns, each once, with commas between them");
+            throw setting.refused("it must be a comma-separated list of distinct column names");
         }
         return columns;
     }
@@ -100,24 +100,24 @@ public record RowSettings(
         requireRegistry(VALUE_FORMAT, valueFormat);
         boolean hasColumns = valueFormat.map(ColumnFormat::hasColumns).orElse(true);
         if (!hasColumns && envelope != Envelope.none) {
-            throw refused(ENVELOPE + " needs values with fields: set " + VALUE_FORMAT + " to json or avro, not to "
+            throw refused(ENVELOPE + " requires structured values; set " + VALUE_FORMAT + " to json or avro, not to "
                     + valueFormat.get());
         }
         if (envelope == Envelope.debezium && mode == TableMode.upsert && keyColumns.isEmpty()) {
-            throw refused(ENVELOPE + "=debezium with " + MODE + "=upsert needs the primary key: name its columns with "
+            throw refused(ENVELOPE + "=debezium with " + MODE + "=upsert requires the primary key; list its columns in "
                     + KEY_COLUMNS);
         }
         if (envelope == Envelope.debezium && valueFormat.equals(Optional.of(ColumnFormat.protobuf))) {
-            throw refused(ENVELOPE + "=debezium is for json and avro, not for protobuf");
+            throw refused(ENVELOPE + "=debezium supports json and avro, but not protobuf");
         }
         if (mode == TableMode.append && !keyColumns.isEmpty()) {
-            throw refused(KEY_COLUMNS + " is for tables whose rows are replaced: set " + MODE + " to upsert");
+            throw refused(KEY_COLUMNS + " applies only to upsert tables; set " + MODE + " to upsert");
         }
     }
 
     private void requireRegistry(String name, Optional<ColumnFormat> format) {
         if (format.isPresent() && format.get().needsRegistry() && registry.isEmpty()) {
-            throw refused(name + "=" + format.get() + " needs a schema registry: give its address with " + REGISTRY);
+            throw refused(name + "=" + format.get() + " requires a schema registry; set its URL with " + REGISTRY);
         }
     }
 

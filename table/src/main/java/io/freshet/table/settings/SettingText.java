@@ -35,6 +35,6 @@ record SettingText(String name, String text) {
         } catch (NumberFormatException e) {
             // The same refusal as for one that is out of bounds.
         }
-        throw refused("it must be a whole number from " + min + " to " + max);
+        throw refused("it must be an integer from " + min + " to " + max);
     }
 }

@@ -22,7 +22,7 @@ final class Answers {
             throw FreshetException.of(e);
         } catch (TimeoutException e) {
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "The object store has not answered for " + TIMEOUT_MINUTES + " minutes", e);
+                    ErrorKind.UNAVAILABLE, "The object store has not responded for " + TIMEOUT_MINUTES + " minutes", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while waiting for the object store", e);

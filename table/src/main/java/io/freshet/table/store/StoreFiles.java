@@ -89,8 +89,8 @@ public final class StoreFiles implements DelegateFileIO {
         if (!location.startsWith(address + "/")) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The file " + location + " is not in the warehouse, " + address
-                            + "; leave out the location, or give one in the warehouse");
+                    "The file " + location + " is outside the warehouse " + address
+                            + "; omit the location, or specify one inside the warehouse");
         }
         return location.substring(address.length() + 1);
     }

@@ -38,7 +38,7 @@ final class StoredInput implements InputFile {
         if (sizeBytes == UNKNOWN) {
             sizeBytes = Answers.of(store.stat(key))
                     .map(ObjectStat::sizeBytes)
-                    .orElseThrow(() -> new NotFoundException("There is no file %s", location));
+                    .orElseThrow(() -> new NotFoundException("File does not exist: %s", location));
         }
         return sizeBytes;
     }
@@ -80,7 +80,7 @@ final class StoredInput implements InputFile {
         public void seek(long position) throws IOException {
             if (position < 0 || position > endPosition) {
                 throw new EOFException(
-                        "Position " + position + " is not in " + location + ", which has " + endPosition + " bytes");
+                        "Position " + position + " is outside " + location + ", which has " + endPosition + " bytes");
             }
             if (position >= windowStart && position <= windowStart + window.limit()) {
                 window.position((int) (position - windowStart));
@@ -122,7 +122,7 @@ final class StoredInput implements InputFile {
                 Answers.of(store.read(key, position, next));
             } catch (FreshetException e) {
                 if (e.kind() == ErrorKind.MISSING) {
-                    throw new NotFoundException(e, "There is no file %s", location);
+                    throw new NotFoundException(e, "File does not exist: %s", location);
                 }
                 throw new IOException("Cannot read " + location + ": " + e.getMessage(), e);
             }

@@ -12,7 +12,7 @@ record StoredOutput(ObjectStore store, String location, String key) implements O
     @Override
     public PositionOutputStream create() {
         if (toInputFile().exists()) {
-            throw new AlreadyExistsException("There is a file %s already", location);
+            throw new AlreadyExistsException("File already exists: %s", location);
         }
         return createOrOverwrite();
     }

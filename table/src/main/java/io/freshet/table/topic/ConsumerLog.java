@@ -57,7 +57,7 @@ public final class ConsumerLog implements TopicLog {
             adminSettings.putIfAbsent("default.api.timeout.ms", ANSWER_TIMEOUT_MS);
             admin = Admin.create(adminSettings);
         } catch (KafkaException e) {
-            throw failed("Kafka's client cannot start", e);
+            throw failed("Failed to create the Kafka client", e);
         }
         try {
             return new ConsumerLog(
@@ -67,7 +67,7 @@ public final class ConsumerLog implements TopicLog {
                     new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
         } catch (KafkaException e) {
             admin.close();
-            throw failed("Kafka's client cannot start", e);
+            throw failed("Failed to create the Kafka client", e);
         }
     }
 
@@ -90,7 +90,7 @@ public final class ConsumerLog implements TopicLog {
             reason += " (" + cause.getCause().getMessage() + ")";
         }
         return new FreshetException(
-                ErrorKind.UNAVAILABLE, what + ": " + reason + "; see --bootstrap-server and --command-config", error);
+                ErrorKind.UNAVAILABLE, what + ": " + reason + "; check --bootstrap-server and --command-config", error);
     }
 
     private TopicDescription describe() {
@@ -104,12 +104,12 @@ public final class ConsumerLog implements TopicLog {
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
                 throw new FreshetException(
-                        ErrorKind.MISSING, "There is no topic " + topic + "; see kafka-topics.sh --list", e);
+                        ErrorKind.MISSING, "Topic " + topic + " does not exist; list the topics with kafka-topics.sh --list", e);
             }
-            throw failed("The cluster does not tell about topic " + topic, e);
+            throw failed("Failed to describe topic " + topic, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while asking for topic " + topic, e);
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while describing topic " + topic, e);
         }
     }
 
@@ -132,7 +132,7 @@ public final class ConsumerLog implements TopicLog {
                     new OffsetRange(start, Math.max(start, ends.getOrDefault(partition, start)))));
             return ranges;
         } catch (KafkaException e) {
-            throw failed("The cluster does not tell the offsets of topic " + topic, e);
+            throw failed("Failed to list the offsets of topic " + topic, e);
         }
     }
 
@@ -151,7 +151,7 @@ public final class ConsumerLog implements TopicLog {
             });
             return found;
         } catch (KafkaException e) {
-            throw failed("The cluster does not tell the offsets of topic " + topic, e);
+            throw failed("Failed to list the offsets of topic " + topic, e);
         }
     }
 
@@ -171,7 +171,7 @@ public final class ConsumerLog implements TopicLog {
             return records;
         } catch (OffsetOutOfRangeException e) {
             throw new FreshetException(
-                    ErrorKind.MISSING, "The topic has deleted what comes next: " + e.getMessage(), e);
+                    ErrorKind.MISSING, "The next records to publish were deleted from the topic: " + e.getMessage(), e);
         } catch (KafkaException e) {
             throw failed("Topic " + topic + " cannot be read", e);
         }

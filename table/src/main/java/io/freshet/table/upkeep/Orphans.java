@@ -55,7 +55,7 @@ final class Orphans {
                 }
             }
         } catch (RuntimeException e) { // S3 Tables lets nobody list, and cleans up by itself
-            LOG.info("Left-over files of {} stay, since they cannot be listed: {}", table.name(), e.toString());
+            LOG.info("Skipping orphan file cleanup for {} because its files cannot be listed: {}", table.name(), e.toString());
             return 0;
         }
         table.refresh();

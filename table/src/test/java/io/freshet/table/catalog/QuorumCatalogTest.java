@@ -170,6 +170,6 @@ class QuorumCatalogTest {
                 .isInstanceOf(org.apache.iceberg.exceptions.AlreadyExistsException.class);
         assertThatThrownBy(() -> files.newInputFile("file:///etc/hostname"))
                 .isInstanceOf(FreshetException.class)
-                .hasMessageContaining("not in the warehouse");
+                .hasMessageContaining("outside the warehouse");
     }
 }

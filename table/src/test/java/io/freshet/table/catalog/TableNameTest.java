@@ -18,6 +18,6 @@ class TableNameTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "orders", "a.", "a..b", "../a.b", "a.b/c", "a.b c"})
     void whatCannotBeAFolderIsNoName(String text) {
-        assertThatThrownBy(() -> TableName.parse(text)).hasMessageContaining("write namespace.table");
+        assertThatThrownBy(() -> TableName.parse(text)).hasMessageContaining("use namespace.table");
     }
 }

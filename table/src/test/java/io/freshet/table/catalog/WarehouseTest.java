@@ -56,7 +56,7 @@ final class WarehouseTest {
                 Warehouse publisher = warehouse.makingTablesWhile(() -> left.getAndDecrement() > 0);
                 assertThatThrownBy(() -> publisher.openOrCreate(name, ColumnFormat.string, ColumnFormat.string))
                         .isInstanceOf(FreshetException.class)
-                        .hasMessageContaining("is gone");
+                        .hasMessageContaining("was deleted or is no longer published");
                 assertThat(warehouse.names()).isEmpty();
             }
         }

@@ -143,7 +143,7 @@ class CommitStreamTest {
         assertThatThrownBy(() -> writer.write(1))
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.FENCED))
-                .hasMessageContaining("has epoch 2, this one 1");
+                .hasMessageContaining("has epoch 2, this publisher has epoch 1");
         assertRowsUpTo(9);
     }
 
@@ -246,8 +246,8 @@ class CommitStreamTest {
         writer.table.manageSnapshots().rollbackTo(old).commit();
         expireAllButTheNewest();
         assertThatThrownBy(() -> writer.stream.read())
-                .hasMessageContaining("its rows are not those of the tag stream-head")
-                .hasMessageContaining("Roll it back to snapshot " + writer.position.snapshotId());
+                .hasMessageContaining("its rows differ from those of the tag stream-head")
+                .hasMessageContaining("Roll the table back to snapshot " + writer.position.snapshotId());
     }
 
     @Test

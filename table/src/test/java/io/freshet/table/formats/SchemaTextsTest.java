@@ -116,9 +116,9 @@ class SchemaTextsTest {
         int avro = registry.register("a", "AVRO", AVRO);
         assertThatThrownBy(() -> texts.read(registry.url(), withId(avro, (byte) 1)))
                 .isInstanceOf(FreshetException.class)
-                .hasMessageContaining("It is not what its schema says");
+                .hasMessageContaining("The data does not match its schema");
         assertThatThrownBy(() -> texts.read(registry.url(), withId(99, (byte) 1)))
-                .hasMessageContaining("no schema with the id 99");
+                .hasMessageContaining("no schema with ID 99");
         registry.fail(1);
         int other = registry.register("b", "AVRO", AVRO);
         for (int i = 0; i < 2; i++) {

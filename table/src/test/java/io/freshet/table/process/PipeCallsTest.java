@@ -81,6 +81,6 @@ class PipeCallsTest {
         });
 
         assertThatThrownBy(() -> dying.echo(List.of())).hasFieldOrPropertyWithValue("kind", ErrorKind.INDETERMINATE);
-        assertThatThrownBy(() -> dying.echo(List.of())).hasMessage("The far end has ended");
+        assertThatThrownBy(() -> dying.echo(List.of())).hasMessage("The far end has exited");
     }
 }

@@ -73,7 +73,7 @@ class RowLayoutTest {
     void aTableOfOtherColumnsIsRefusedWithTheReason() {
         Schema other = new Schema(Types.NestedField.optional(1, "key", Types.StringType.get()));
         assertThatThrownBy(() -> RowLayout.of(other))
-                .hasMessageContaining("Its column _kafka.partition is missing")
+                .hasMessageContaining("The table's column _kafka.partition is missing")
                 .hasMessageContaining("--table");
     }
 }

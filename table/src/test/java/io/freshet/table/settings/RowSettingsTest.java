@@ -39,18 +39,18 @@ class RowSettingsTest {
             value = {
                 "table.mode           | upsrt                | must be one of append, upsert",
                 "table.value.format   | JSON                 | must be one of raw, string, json",
-                "table.lag.ms         | -1                   | must be a whole number from 0 to 86400000",
-                "table.lag.ms         | soon                 | must be a whole number",
-                "table.format.version | 1                    | must be a whole number from 2 to 3",
+                "table.lag.ms         | -1                   | must be an integer from 0 to 86400000",
+                "table.lag.ms         | soon                 | must be an integer",
+                "table.format.version | 1                    | must be an integer from 2 to 3",
                 "table.partition.by   | dya(created)         | 'dya' must be one of identity, year",
-                "table.partition.by   | bucket(id)           | needs a number above 0",
-                "table.partition.by   | day(4, created)      | takes no number",
-                "table.partition.by   | day(created),         | '' is no partition field",
-                "table.partition.by   | day(created           | is no partition field",
-                "table.sort.by        | id,, name             | names an empty column",
-                "table.key.columns    | id, id                | each once",
+                "table.partition.by   | bucket(id)           | requires a positive number",
+                "table.partition.by   | day(4, created)      | does not take a number",
+                "table.partition.by   | day(created),         | '' is not a valid partition field",
+                "table.partition.by   | day(created           | is not a valid partition field",
+                "table.sort.by        | id,, name             | contains an empty column name",
+                "table.key.columns    | id, id                | distinct column names",
                 "table.key.columns    | id                    | set table.mode to upsert",
-                "table.value.format   | avro                  | give its address with table.schema.registry"
+                "table.value.format   | avro                  | set its URL with table.schema.registry"
             })
     void whatIsWrongIsRefusedWithTheReason(String name, String text, String reason) {
         Map<String, String> settings = new HashMap<>();

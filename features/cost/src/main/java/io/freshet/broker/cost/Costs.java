@@ -122,18 +122,20 @@ public final class Costs {
                     savings,
                     sum.oldGb * prices.storageGbMonth(),
                     "retention.ms=" + (long) (sum.retentionMs * HALF),
-                    "records are kept half as long");
+                    "Records are retained half as long");
         }
         add(
                 savings,
                 sum.savedByZstdGb * prices.storageGbMonth(),
                 "compression.type=zstd",
-                "producers that set it themselves also send less; brokers spend CPU on the others");
+                "Producers that compress with zstd also send fewer bytes; brokers use CPU to "
+                + "compress for the other producers");
         add(
                 savings,
                 betweenZones,
-                "consumers in the zone of their leaders",
-                "client.rack tells where they are; a partition is read from its leader");
+                "Run consumers in the same zone as their partition leaders",
+                "Consumers report their zone with client.rack; a partition is always read from "
+                + "its leader");
         savings.sort(Comparator.comparingDouble(Saving::perMonth).reversed());
         return new TopicCost(
                 name,
@@ -157,7 +159,7 @@ public final class Costs {
                         "wal.s3.batch.age.max.ms=%d and wal.s3.puts.per.second=%.1f",
                         laterMs,
                         laterMs == 0 ? 0 : 1000.0 / laterMs),
-                "answers to producers come up to " + (laterMs - slotAgeMs) + " ms later on the s3 lane");
+                "Produce latency on the S3 WAL increases by up to " + (laterMs - slotAgeMs) + " ms");
         return savings;
     }
 

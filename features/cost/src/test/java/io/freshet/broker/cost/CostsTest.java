@@ -85,7 +85,7 @@ class CostsTest {
         assertThat(logs.savings())
                 .extracting(Saving::change)
                 .containsExactly(
-                        "consumers in the zone of their leaders",
+                        "Run consumers in the same zone as their partition leaders",
                         "compression.type=zstd",
                         "retention.ms=" + weekMs / 2);
         assertThat(logs.savings().get(1).perMonth()).isCloseTo(0.75 * 4.6, CENT);
