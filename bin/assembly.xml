@@ -38,6 +38,7 @@
       <excludes>
         <exclude>*:pom</exclude>
         <exclude>io.freshet:freshet-tools</exclude>
+        <exclude>io.freshet:freshet-launcher</exclude>
         <exclude>org.apache.iceberg:*</exclude>
         <exclude>dev.failsafe:*</exclude>
         <exclude>commons-io:*</exclude>
@@ -61,7 +62,12 @@
         <exclude>org.slf4j:jcl-over-slf4j</exclude>
       </excludes>
     </dependencySet>
-    <!-- what only `freshet table` loads -->
+    <dependencySet>
+      <outputDirectory>lib/tools</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes><include>io.freshet:freshet-launcher</include></includes>
+    </dependencySet>
+    <!-- Libraries that are loaded only for tables. -->
     <dependencySet>
       <outputDirectory>lib/table</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>

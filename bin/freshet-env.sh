@@ -1,14 +1,16 @@
-# Sourced by the other scripts. freshet_home sets FRESHET_DIST (a folder with lib/) and JAVA; in a source tree it builds the
-# distribution when there is none or when sources are newer.
+# Functions shared by the other scripts, which source this file.
 
+# Sets JAVA.
 freshet_java() {
   if [ -n "${JAVA_HOME:-}" ]; then JAVA="$JAVA_HOME/bin/java"; else JAVA=java; fi
   if ! command -v "$JAVA" >/dev/null 2>&1; then
-    echo "freshet: no Java found (tried '$JAVA'); install JDK 17 or newer, or set JAVA_HOME" >&2
+    echo "freshet: Java not found (tried '$JAVA'); install JDK 17 or newer, or set JAVA_HOME" >&2
     exit 1
   fi
 }
 
+# Sets JAVA and FRESHET_DIST, the directory that contains lib/. In a source tree, it first builds the distribution of the current
+# version if that is missing or older than the sources. Distributions of other versions are ignored.
 freshet_home() {
   freshet_java
   local bin root
@@ -18,17 +20,18 @@ freshet_home() {
     FRESHET_DIST=$root
     return
   fi
-  local archive
-  archive=$(ls "$root"/bin/target/freshet-*.tgz 2>/dev/null | head -n 1 || true)
-  if [ -z "$archive" ] || freshet_stale "$root" "$archive"; then
+  local name archive
+  name=freshet-$(sed -n '/<version>/{s|.*<version>\(.*\)</version>.*|\1|p;q;}' "$root/pom.xml")
+  archive=$root/bin/target/$name.tgz
+  FRESHET_DIST=$root/bin/target/$name/$name
+  if [ ! -f "$archive" ] || [ ! -d "$FRESHET_DIST/lib" ] || freshet_stale "$root" "$archive"; then
     freshet_build "$root"
-    archive=$(ls "$root"/bin/target/freshet-*.tgz | head -n 1)
   fi
-  FRESHET_DIST=$(ls -d "${archive%.tgz}"/freshet-*)
 }
 
+# Succeeds if a source file below $1 is newer than the archive $2.
 freshet_stale() {
-  [ -n "$(find "$1" -path '*/target' -prune -o \( -path '*/src/main/*' -o -name pom.xml -o -path "$1/config/*" \) -type f -newer "$2" -print -quit)" ]
+  [ -n "$(find "$1" \( -path '*/target' -o -path "$1/tests" \) -prune -o \( -path '*/src/main/*' -o -name pom.xml -o -path "$1/config/*" \) -type f -newer "$2" -print -quit)" ]
 }
 
 freshet_build() {
@@ -42,13 +45,13 @@ freshet_build() {
   if ! (cd "$1" && mvn -B -Dquick -Dmaven.test.skip=true -Dstyle.color=never -pl bin -am package 2>&1 | tee "$log" \
       | grep --line-buffered -E '^\[INFO\] (Building Freshet|BUILD)|^\[ERROR\]' | sed -u 's/^\[INFO\] /  /' >&2; \
       exit "${PIPESTATUS[0]}"); then
-    echo "freshet: the build failed; its whole output is in $log" >&2
+    echo "freshet: the build failed; the full output is in $log" >&2
     exit 1
   fi
-  rm -rf "$1"/bin/target/freshet-*/freshet-*/cache
+  rm -rf "$FRESHET_DIST/cache"
 }
 
-# Prints the JDK's full version. Its release file is read where there is one: starting a JVM to ask costs more.
+# Prints the JDK's full version. Reads the release file if there is one, which is faster than starting a JVM.
 freshet_java_version() {
   local home=${JAVA_HOME:-} key value found=
   if [ -z "$home" ]; then
@@ -71,18 +74,18 @@ freshet_java_version() {
   echo "$found"
 }
 
-# LOG_OPTS: what the JVM is told about logging; KAFKA_LOG4J_OPTS, or else the configuration in $1.
+# Sets LOG_OPTS, the JVM's logging options: KAFKA_LOG4J_OPTS if set, otherwise the configuration file $1.
 freshet_log_opts() {
   case " ${KAFKA_LOG4J_OPTS:-} " in
     "  ") LOG_OPTS=(-Dlog4j2.configurationFile="$1") ;;
     *-Dlog4j.configuration=*)
-      echo "freshet: KAFKA_LOG4J_OPTS names a file of Log4j 1, which is not read; give one of Log4j 2: -Dlog4j2.configurationFile=FILE" >&2
+      echo "freshet: KAFKA_LOG4J_OPTS specifies a Log4j 1 configuration, which is ignored; use a Log4j 2 configuration: -Dlog4j2.configurationFile=FILE" >&2
       LOG_OPTS=(-Dlog4j2.configurationFile="$1") ;;
     *) LOG_OPTS=(${KAFKA_LOG4J_OPTS}) ;;
   esac
 }
 
-# ENV_OPTS: what JMX_PORT, KAFKA_JMX_OPTS, KAFKA_GC_LOG_OPTS and KAFKA_DEBUG ask for, as in Kafka.
+# Sets ENV_OPTS from JMX_PORT, KAFKA_JMX_OPTS, KAFKA_GC_LOG_OPTS and KAFKA_DEBUG, as Kafka's scripts do.
 freshet_env_opts() {
   ENV_OPTS=(${KAFKA_JMX_OPTS:-} ${KAFKA_GC_LOG_OPTS:-})
   if [ -n "${JMX_PORT:-}" ]; then
@@ -101,9 +104,9 @@ freshet_env_opts() {
   fi
 }
 
-# SERVER_JVM: options of the server's JVM; KAFKA_HEAP_OPTS and KAFKA_OPTS are honoured as in Kafka. With a pause goal of
-# 20 ms G1 shrinks the young generation to 5 % of the heap and collects many times a second; each append leaves little
-# behind, so fewer and larger collections cost less.
+# Sets SERVER_JVM, the server's JVM options. KAFKA_HEAP_OPTS and KAFKA_OPTS work as in Kafka.
+# G1NewSizePercent: with a pause goal of 20 ms, G1 would shrink the young generation to 5% of the heap and collect many times
+# per second. Few objects survive an append, so fewer and larger collections cost less.
 freshet_server_jvm() {
   FRESHET_LOG_CONFIG=${FRESHET_LOG_CONFIG:-$FRESHET_DIST/config/log4j2.properties}
   SERVER_JVM=(${KAFKA_HEAP_OPTS:--Xms512m -Xmx1g -XX:MaxDirectMemorySize=3g}
@@ -124,8 +127,8 @@ freshet_server_jvm() {
   SERVER_JVM+=(${ENV_OPTS[@]+"${ENV_OPTS[@]}"} ${KAFKA_JVM_PERFORMANCE_OPTS:-} ${KAFKA_OPTS:-})
 }
 
-# Sets CLASS_ARCHIVE, where this JDK's archive of the server's classes is or would be, and uses it if it is there. The JVM
-# checks it against its own build and the jars, and starts without it if they differ. FRESHET_CLASS_ARCHIVE=off: none.
+# Sets CLASS_ARCHIVE, the path of the class data sharing archive for JDK version $1, and adds it to SERVER_JVM if it exists.
+# The JVM ignores an archive that does not match its build or the jars. FRESHET_CLASS_ARCHIVE=off disables the archive.
 freshet_class_archive() {
   CLASS_ARCHIVE=
   if [ "${FRESHET_CLASS_ARCHIVE:-on}" = off ] || [ -z "$1" ]; then
@@ -141,7 +144,7 @@ freshet_class_archive() {
   fi
 }
 
-# Records the archive in a short run of the server, if there is none yet. Whatever goes wrong, the start goes on without.
+# Creates a missing archive in a short training run of the server. If that fails, the server starts without an archive.
 freshet_train() {
   if [ -z "$CLASS_ARCHIVE" ] || { [ -f "$CLASS_ARCHIVE" ] && [ ! "$FRESHET_DIST/lib" -nt "$CLASS_ARCHIVE" ]; }; then
     return
@@ -153,7 +156,7 @@ freshet_train() {
   find "$lock" -maxdepth 0 -mmin +2 -exec rmdir {} \; 2>/dev/null || true
   mkdir "$lock" 2>/dev/null || return 0
   part="$CLASS_ARCHIVE.$$"
-  echo "Preparing faster starts (once for each JDK) ..." >&2
+  echo "Creating a class archive for faster startup (once per JDK) ..." >&2
   rm -f "$CLASS_ARCHIVE"
   KAFKA_JVM_PERFORMANCE_OPTS='' KAFKA_OPTS='' KAFKA_JMX_OPTS='' JMX_PORT='' KAFKA_GC_LOG_OPTS='' KAFKA_DEBUG='' freshet_server_jvm
   if "$JAVA" "${SERVER_JVM[@]}" -Xlog:disable -XX:ArchiveClassesAtExit="$part" -Dlog4j2.configurationFile="$FRESHET_LOG_CONFIG" \
@@ -167,8 +170,8 @@ freshet_train() {
   freshet_server_jvm
 }
 
-# PLAIN_ARGUMENTS: the arguments, with files that Kafka's tools cannot read as some editors save them (with a byte-order mark, in
-# UTF-16) replaced by a pipe from which the same text comes in UTF-8. Only files that an option such as --command-config names.
+# Sets PLAIN_ARGUMENTS to the arguments. Kafka's tools cannot read files with a byte-order mark or in UTF-16, so such a file is
+# replaced by a pipe that supplies the text in UTF-8. This applies only to the values of options such as --command-config.
 freshet_plain_files() {
   PLAIN_ARGUMENTS=()
   local argument option='' mark fd

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Starts a node as Kafka's kafka-server-start.sh does: freshet-server-start.sh [-daemon] server.properties [--override key=value]*
+# Starts a node, like Kafka's kafka-server-start.sh.
+# Usage: freshet-server-start.sh [-daemon] server.properties [--override key=value]*
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 . "$here/freshet-env.sh"
@@ -16,7 +17,7 @@ command=("$JAVA" "${SERVER_JVM[@]}" "${LOG_OPTS[@]}" -cp "${CLASSPATH:+$CLASSPAT
   io.freshet.cli.Freshet server "$@")
 if [ "$daemon" = yes ]; then
   mkdir -p "$log_dir"
-  nohup "${command[@]}" >"$log_dir/freshet.out" 2>&1 </dev/null &
+  { nohup "${command[@]}" </dev/null & } >"$log_dir/freshet.out" 2>&1
   echo "started, pid $!; output in $log_dir/freshet.out"
 else
   exec "${command[@]}"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Stops the nodes of this user that freshet-server-start.sh started (all, or the one with --node-id=N), cleanly.
+# Gracefully stops the current user's nodes that freshet-server-start.sh started: all of them, or one with --node-id=N.
 set -euo pipefail
 node=${1:-}
 pids=$(pgrep -u "$(id -u)" -f 'io\.freshet\.(broker\.)?cli\.Freshet server' || true)

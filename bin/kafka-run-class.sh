@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs one of Kafka's tools on its own class path, with the options and the environment of Kafka's script: CLASSPATH, JAVA_HOME,
-# JMX_PORT, LOG_DIR and KAFKA_{HEAP,JVM_PERFORMANCE,GC_LOG,JMX,LOG4J}_OPTS, KAFKA_OPTS, KAFKA_DEBUG.
+# Runs one of Kafka's tools on the tools' class path. Supports the options and environment variables of Kafka's script: CLASSPATH,
+# JAVA_HOME, JMX_PORT, LOG_DIR and KAFKA_{HEAP,JVM_PERFORMANCE,GC_LOG,JMX,LOG4J}_OPTS, KAFKA_OPTS, KAFKA_DEBUG.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$here/freshet-env.sh"
@@ -31,7 +31,8 @@ command=("$JAVA" ${KAFKA_HEAP_OPTS:--Xmx256M} -XX:TieredStopAtLevel="${FRESHET_T
   -cp "${CLASSPATH:+$CLASSPATH:}$FRESHET_DIST/lib/tools/*" "${PLAIN_ARGUMENTS[@]}")
 if [ "$daemon" = yes ]; then
   mkdir -p "$log_dir"
-  nohup "${command[@]}" >"$log_dir/$name.out" 2>&1 </dev/null &
+  # The group opens the output file before the fork, so the file exists when this script returns.
+  { nohup "${command[@]}" </dev/null & } >"$log_dir/$name.out" 2>&1
 else
   exec "${command[@]}"
 fi

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Formats and inspects a node's metadata directory: kafka-storage.sh random-uuid | format -t CLUSTER_ID -c server.properties | info -c server.properties
+# Formats and inspects a node's metadata directory.
+# Usage: kafka-storage.sh random-uuid | format -t CLUSTER_ID -c server.properties | info -c server.properties
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 . "$here/freshet-env.sh"

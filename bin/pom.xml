@@ -11,11 +11,19 @@
   <artifactId>freshet-dist</artifactId>
   <packaging>pom</packaging>
   <name>Freshet: distribution</name>
-  <description>freshet-VERSION.tgz: bin, config, lib and licences.</description>
+  <description>freshet-VERSION.tgz: bin, config, lib and licenses.</description>
+
+  <modules>
+    <module>launcher</module>
+  </modules>
 
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-cli</artifactId></dependency>
-    <!-- ordered after the tools' own module -->
+    <dependency>
+      <groupId>io.freshet</groupId><artifactId>freshet-launcher</artifactId><version>${project.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <!-- Only orders the build: bin/tools must collect its jars first. -->
     <dependency>
       <groupId>io.freshet</groupId><artifactId>freshet-tools</artifactId><version>${project.version}</version><type>pom</type>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

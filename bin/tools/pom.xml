@@ -8,8 +8,8 @@
   <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Freshet: Kafka's command line tools</name>
-  <description>Collects Kafka's own tools with their own versions of everything: they are never mixed with the server's class
-    path, so this module has no parent and imports no versions from it.</description>
+  <description>Collects Kafka's tools and their dependencies. They run on a class path separate from the server's, so this
+    module has no parent and inherits no dependency versions.</description>
 
   <properties>
     <kafka.tools.version>4.3.1</kafka.tools.version>
@@ -26,7 +26,7 @@
         <exclusion><groupId>org.glassfish.jersey.inject</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
-    <!-- kafka-configs.sh lives here -->
+    <!-- Contains the class behind kafka-configs.sh. -->
     <dependency>
       <groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.tools.version}</version>
     </dependency>

@@ -10,12 +10,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Kafka's own command line tools, unchanged, from the packaged distribution. */
+/** Runs Kafka's command line tools from the packaged distribution. */
 class ToolsST {
     @TempDir
     static Path folder;
@@ -24,7 +27,8 @@ class ToolsST {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        server = FreshetProcess.start(folder.resolve("data"), "--override=storage.upload.interval.ms=1000");
+        server = FreshetProcess.start(
+                folder.resolve("data"), "--wal=both", "--override=storage.upload.interval.ms=1000");
     }
 
     @AfterAll
@@ -56,6 +60,52 @@ class ToolsST {
         tool("kafka-topics.sh", "", "--alter", "--topic", "tools", "--partitions", "4");
         tool("kafka-topics.sh", "", "--delete", "--topic", "tools");
         assertThat(tool("kafka-topics.sh", "", "--list").lines()).doesNotContain("tools");
+    }
+
+    @Test
+    void topicsAreCreatedAndAlteredWithFreshetKeys() throws Exception {
+        assertThat(
+                        topics(
+                                0,
+                                "--create --topic own-keys --config table.enable=true --config=wal.lane=s3"
+                                        + " --config retention.ms=1000000 --config table.lag.ms=4000 --config table.lag.ms=5000"))
+                .isEqualToIgnoringNewLines("Created topic own-keys.");
+        tool(
+                "kafka-configs.sh",
+                "",
+                "--alter",
+                "--topic",
+                "own-keys",
+                "--add-config",
+                "table.lag.ms=6000,table.errors=skip");
+
+        assertThat(topics(0, "--describe --topic own-keys"))
+                .contains(
+                        "table.enable=true",
+                        "wal.lane=s3",
+                        "retention.ms=1000000",
+                        "table.lag.ms=6000",
+                        "table.errors=skip");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "table.enabel=true, table.enabel",
+        "retention.msec=1, retention.msec",
+        "table.enable=maybe, table.enable",
+        "wal.lane=tape, wal.lane",
+        "retention.ms=long, retention.ms",
+        "table.enable, key=val"
+    })
+    void anInvalidTopicConfigIsRejected(String config, String expectedInError) throws Exception {
+        String output = topics(1, "--create --topic invalid --config " + config);
+
+        assertThat(output.lines())
+                .anyMatch(line ->
+                        line.startsWith("Error while executing topic command") && line.contains(expectedInError));
+        try (Admin admin = new Clients(server.bootstrap()).admin()) {
+            assertThat(admin.listTopics().names().get()).doesNotContain("invalid");
+        }
     }
 
     @Test
@@ -148,7 +198,16 @@ class ToolsST {
                 .contains("low_watermark: 1");
     }
 
+    private static String topics(int exitCode, String arguments) throws IOException, InterruptedException {
+        return tool(exitCode, "kafka-topics.sh", "", arguments.split(" "));
+    }
+
     private static String tool(String name, String input, String... arguments)
+            throws IOException, InterruptedException {
+        return tool(0, name, input, arguments);
+    }
+
+    private static String tool(int exitCode, String name, String input, String... arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(FreshetProcess.distribution().resolve("bin").resolve(name).toString());
@@ -173,7 +232,7 @@ class ToolsST {
         String text = Files.readString(output, StandardCharsets.UTF_8);
         System.out.println("$ " + String.join(" ", command.subList(0, command.size())) + "\n" + text);
         assertThat(ended).as("%s ended within 120 s; so far:%n%s", name, text).isTrue();
-        assertThat(process.exitValue()).as("%s%n%s", name, text).isZero();
+        assertThat(process.exitValue()).as("%s%n%s", name, text).isEqualTo(exitCode);
         return text;
     }
 }
