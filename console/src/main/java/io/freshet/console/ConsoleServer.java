@@ -19,13 +19,9 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,20 +77,6 @@ public final class ConsoleServer implements AutoCloseable {
                             + bound.cause().getMessage() + "); free the port or change http.listener",
                     bound.cause());
         }
-    }
-
-    /**
-     * Listens on {@code host:port} (0 picks a free port), without TLS.
-     *
-     * @param metrics gives the Prometheus text, as PrometheusMeterRegistry::scrape does; runs on the event loop
-     */
-    public static ConsoleServer start(String host, int port, HealthSource health, Supplier<String> metrics) {
-        WebRoutes routes = new WebRoutes();
-        routes.add(Route.open(
-                "/metrics",
-                request -> CompletableFuture.completedFuture(new WebReply(
-                        200, WebReply.PROMETHEUS, Map.of(), metrics.get().getBytes(StandardCharsets.UTF_8)))));
-        return start(new Address(host, port, null), health, routes);
     }
 
     /** Serves {@code routes}, to which it adds the probes and the console's files. */

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
  * console's event loop.
  */
 final class PlainRequestNotice extends ChannelInboundHandlerAdapter {
-    private static final String TEXT = "this port speaks TLS: write https:// before its address\n";
+    private static final String TEXT = "This port requires TLS; use https:// in the URL\n";
     private static final byte[] ANSWER = ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\n"
                     + "Connection: close\r\nContent-Length: " + TEXT.length() + "\r\n\r\n" + TEXT)
             .getBytes(StandardCharsets.US_ASCII);

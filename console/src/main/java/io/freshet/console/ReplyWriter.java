@@ -62,7 +62,7 @@ final class ReplyWriter {
         try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
             gzip.write(bytes);
         } catch (IOException e) {
-            throw new IllegalStateException("Memory cannot be written", e);
+            throw new IllegalStateException("Failed to compress a response", e);
         }
         return out.toByteArray();
     }

@@ -16,6 +16,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +26,7 @@ class ConsoleServerTest {
     private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final HttpClient client = HttpClient.newHttpClient();
     private final Health health = new Health();
-    private final ConsoleServer server = ConsoleServer.start("127.0.0.1", 0, health, meters::scrape);
+    private final ConsoleServer server = start(0, meters::scrape);
 
     private static final class Health implements HealthSource {
         volatile List<String> reasons = List.of();
@@ -38,6 +41,15 @@ class ConsoleServerTest {
         public boolean isLive() {
             return live;
         }
+    }
+
+    private ConsoleServer start(int port, Supplier<String> metrics) {
+        WebRoutes routes = new WebRoutes();
+        routes.add(Route.open(
+                "/metrics",
+                request -> CompletableFuture.completedFuture(new WebReply(
+                        200, WebReply.PROMETHEUS, Map.of(), metrics.get().getBytes(StandardCharsets.UTF_8)))));
+        return ConsoleServer.start(new ConsoleServer.Address("127.0.0.1", port, null), health, routes);
     }
 
     @AfterEach
@@ -97,7 +109,7 @@ class ConsoleServerTest {
 
     @Test
     void aFailingSourceIsAnInternalError() throws Exception {
-        try (ConsoleServer failing = ConsoleServer.start("127.0.0.1", 0, health, () -> {
+        try (ConsoleServer failing = start(0, () -> {
             throw new IllegalStateException("no metrics");
         })) {
             URI uri = URI.create("http://127.0.0.1:" + failing.boundPort() + "/metrics");
@@ -146,7 +158,7 @@ class ConsoleServerTest {
 
     @Test
     void aTakenPortIsNamed() {
-        assertThatThrownBy(() -> ConsoleServer.start("127.0.0.1", server.boundPort(), health, meters::scrape))
+        assertThatThrownBy(() -> start(server.boundPort(), meters::scrape))
                 .isInstanceOf(FreshetException.class)
                 .hasMessageContaining("127.0.0.1:" + server.boundPort());
     }

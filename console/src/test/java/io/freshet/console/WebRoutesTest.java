@@ -29,7 +29,8 @@ class WebRoutesTest {
         }
     };
 
-    private final ConsoleServer server = ConsoleServer.start("127.0.0.1", 0, HEALTHY, () -> "");
+    private final ConsoleServer server =
+            ConsoleServer.start(new ConsoleServer.Address("127.0.0.1", 0, null), HEALTHY, new WebRoutes());
 
     @BeforeEach
     void addEcho() {

@@ -173,7 +173,7 @@ class HttpRightsIT {
         assertThat(as("admin")
                         .send("POST", path, "{\"value\": {\"base64\": \"?\"}}")
                         .body())
-                .contains("no Base64");
+                .contains("Invalid Base64");
         assertThat(as("admin")
                         .send("POST", "/api/topics/__consumer_offsets/records", record)
                         .statusCode())

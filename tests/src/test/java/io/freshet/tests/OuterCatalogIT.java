@@ -50,7 +50,9 @@ class OuterCatalogIT {
                             .get();
                 }
             }
-            assertThat(server.text("/api/tables")).contains("cannot be opened").contains(http);
+            assertThat(server.text("/api/tables"))
+                    .contains("Cannot open the table catalog")
+                    .contains(http);
             try (SmallServer other = start("other", Map.of("http.listener", http))) {
                 await().atMost(Duration.ofSeconds(90))
                         .untilAsserted(() -> assertThat(new ObjectMapper()

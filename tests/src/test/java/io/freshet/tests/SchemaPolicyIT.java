@@ -122,9 +122,9 @@ class SchemaPolicyIT {
         assertThat(refused.get(0)).startsWith("with it: ");
         assertThat(refused.get(1))
                 .startsWith("invalid: ")
-                .contains("none of the subject orders-value", "register its schema");
-        assertThat(refused.get(2)).startsWith("invalid: ").contains("does not begin with the id of a schema");
-        assertThat(refused.get(3)).startsWith("invalid: ").contains("no schema with the id 3");
+                .contains("not registered under subject orders-value", "register the schema");
+        assertThat(refused.get(2)).startsWith("invalid: ").contains("does not start with a schema ID");
+        assertThat(refused.get(3)).startsWith("invalid: ").contains("no schema with ID 3");
         assertThat(produce("orders", value(ORDERS, 1))).containsExactly("offset 3");
     }
 
@@ -133,9 +133,9 @@ class SchemaPolicyIT {
         Clients clients = new Clients(server.bootstrap());
         clients.createTopic("orders", 1, policy("full"));
         assertThat(produce("orders", value(ORDERS, 1))).containsExactly("offset 0");
-        assertThat(produce("orders", value(ORDERS, 9)).get(0)).contains("cannot be read by the schema 1");
+        assertThat(produce("orders", value(ORDERS, 9)).get(0)).contains("cannot be decoded with schema 1");
         assertThatThrownBy(() -> clients.createTopic("raw", 1, Map.of("table.schema.policy", "id")))
                 .hasRootCauseInstanceOf(InvalidConfigurationException.class)
-                .hasMessageContaining("for records that name their schemas");
+                .hasMessageContaining("requires records that carry a schema ID");
     }
 }

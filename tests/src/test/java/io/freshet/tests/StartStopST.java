@@ -65,7 +65,7 @@ class StartStopST {
     void aTakenHttpPortIsNamed() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
             Command refused = up(data(), "--http-port", Integer.toString(taken.getLocalPort()));
-            assertRefused(refused, "HTTP cannot bind localhost:" + taken.getLocalPort());
+            assertRefused(refused, "Failed to bind the HTTP listener to localhost:" + taken.getLocalPort());
         }
     }
 

@@ -63,10 +63,10 @@ class StoreAdmissionIT {
     void aStoreThatIsNotMountedIsNotMadeAnew(String mirror) throws Exception {
         String cluster = run("data", mirror, "a");
         Files.move(temp.resolve("store"), temp.resolve("unmounted"));
-        assertRefused("data", mirror, false, cluster, "not mounted", "orders-0");
+        assertRefused("data", mirror, false, cluster, "may not be mounted", "orders-0");
         assertThat(temp.resolve("store")).doesNotExist();
         Files.createDirectory(temp.resolve("store")); // the mount point is there, the volume is not
-        assertRefused("data", mirror, false, cluster, "not mounted");
+        assertRefused("data", mirror, false, cluster, "may not be mounted");
         assertThat(files("store")).isEmpty();
         Files.delete(temp.resolve("store"));
         Files.move(temp.resolve("unmounted"), temp.resolve("store"));
@@ -83,14 +83,14 @@ class StoreAdmissionIT {
         }
         Files.move(temp.resolve("store"), temp.resolve("unmounted"));
         Files.createDirectory(temp.resolve("store"));
-        assertRefused("data", mirror, false, cluster, "not mounted", "--accept-loss 0");
+        assertRefused("data", mirror, false, cluster, "may not be mounted", "--accept-loss 0");
         assertThat(files("store")).isEmpty();
         assertThat(storage("claim", "--cluster-id", cluster, "--accept-loss", "0"))
                 .isZero();
         run("data", mirror, "a");
         Files.move(temp.resolve("store"), temp.resolve("used"));
         Files.move(temp.resolve("unmounted"), temp.resolve("store"));
-        assertRefused("data", mirror, false, cluster, "not mounted");
+        assertRefused("data", mirror, false, cluster, "may not be mounted");
     }
 
     @ParameterizedTest

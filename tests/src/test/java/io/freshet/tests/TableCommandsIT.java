@@ -80,7 +80,7 @@ class TableCommandsIT {
     void aTableIsPausedWrittenAgainAndSetAhead() {
         write("{\"id\": 1}", "no JSON");
         awaitSound("1 rows + 0 replaced + 1 dead letters + 0 skipped + 0 gaps + 0 lost = 2 offsets");
-        assertThat(run("dlq list")).contains("no JSON", "1 dead letters");
+        assertThat(run("dlq list")).contains("no JSON", "not valid JSON", "1 dead letters");
 
         run("pause", "--reason", "a test");
         await().atMost(PATIENCE)

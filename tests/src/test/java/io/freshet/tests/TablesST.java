@@ -170,7 +170,7 @@ class TablesST {
                             Tables.verify(warehouse, name, TableRange.WHOLE, Optional.of(client), Map.of())
                                     .findings())
                     .hasSize(PARTITIONS)
-                    .allMatch(finding -> finding.contains("10 rows are of aborted transactions")));
+                    .allMatch(finding -> finding.contains("10 rows belong to aborted transactions")));
         }
     }
 

@@ -175,7 +175,7 @@ class WalLanesST {
             writers.awaitProgress();
             fenceLane();
             assertThat(server.awaitEnd()).isEqualTo(1);
-            assertThat(Files.readString(server.errors())).contains("This node stops");
+            assertThat(Files.readString(server.errors())).contains("Shutting down this node");
             server.start();
             writers.awaitProgress();
             writers.finishAndVerify();

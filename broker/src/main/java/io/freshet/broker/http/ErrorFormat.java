@@ -17,18 +17,22 @@ public interface ErrorFormat {
 
     WebReply reply(int status, String message);
 
-    /** The response to a request that failed. An internal error is logged, and its details are not returned. */
+    /** The response to a request that failed. Errors of the server are logged, and the details of a bug are not returned. */
     default WebReply replyTo(WebRequest request, Throwable error) {
         if (FreshetException.unwrap(error) instanceof AuthorizerNotReadyException) {
             return reply(503, "ACLs are still loading; retry");
         }
         FreshetException failure = FreshetException.of(error);
-        if (failure.kind() == ErrorKind.INTERNAL) {
+        int status = status(failure.kind());
+        if (status == 500) {
             LoggerFactory.getLogger(ErrorFormat.class)
                     .error("HTTP {} {} failed", request.method(), request.path().replaceAll("\\p{Cntrl}", "?"), error);
-            return reply(500, "Internal error; see the server log");
         }
-        return reply(status(failure.kind()), String.valueOf(failure.getMessage()));
+        return reply(
+                status,
+                failure.kind() == ErrorKind.INTERNAL
+                        ? "Internal error; see the server log"
+                        : String.valueOf(failure.getMessage()));
     }
 
     private static int status(ErrorKind kind) {

@@ -5,7 +5,24 @@ import io.freshet.console.WebRequest;
 import java.util.Map;
 
 /** A parsed HTTP request together with its caller's permissions. */
-public record HttpCall(WebRequest request, Viewer viewer) {
+public final class HttpCall {
+    private final WebRequest request;
+    private final HttpGate gate;
+
+    HttpCall(WebRequest request, HttpGate gate) {
+        this.request = request;
+        this.gate = gate;
+    }
+
+    public WebRequest request() {
+        return request;
+    }
+
+    /** @throws io.freshet.common.FreshetException UNAVAILABLE until the node has loaded its metadata */
+    public Viewer viewer() {
+        return gate.viewer(request);
+    }
+
     /** A variable of the route's path template. */
     public String variable(String name) {
         return request.variable(name);

@@ -127,7 +127,7 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
 
     private Passage authorize(WebRequest request, Permission permission, ErrorFormat errors) {
         try {
-            permission.check().require(new HttpCall(request, viewer(request)));
+            permission.check().require(new HttpCall(request, this));
             return Passage.of(request);
         } catch (RuntimeException e) {
             return new Passage(request, errors.replyTo(request, e));
@@ -173,7 +173,7 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
         Served now = served;
         Visitor visitor = request.visitor();
         if (now == null) {
-            return new Viewer(null, Rights.ALL); // only metrics are admitted this early
+            throw stillStarting();
         }
         return visitor.user() instanceof KafkaPrincipal user
                 ? new Viewer(

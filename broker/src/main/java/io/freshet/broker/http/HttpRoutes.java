@@ -2,9 +2,8 @@
 package io.freshet.broker.http;
 
 import io.freshet.broker.peers.Question;
-import io.freshet.common.ErrorKind;
-import io.freshet.common.FreshetException;
 import io.freshet.console.Route;
+import io.freshet.console.WebGate;
 import io.freshet.console.WebReply;
 import io.freshet.console.WebRoute;
 import io.freshet.console.WebRoutes;
@@ -48,15 +47,14 @@ public final class HttpRoutes {
      * @param isComplete whether all routes have been added; until then an unknown path gets 503 instead of 404
      */
     public static HttpRoutes create(HttpGate gate, BooleanSupplier isComplete) {
-        Handler unknown = call -> {
-            throw isComplete.getAsBoolean()
-                    ? new FreshetException(
-                            ErrorKind.MISSING,
-                            "There is no endpoint " + call.request().path() + "; see docs/reference/http-api.md")
-                    : HttpGate.stillStarting();
-        };
+        WebGate authenticating = gate.requiring(Permission.AUTHENTICATED, ErrorFormat.JSON);
         WebRoutes router = new WebRoutes(
-                gate.requiring(Permission.AUTHENTICATED, ErrorFormat.JSON), adapt(unknown, gate, ErrorFormat.JSON));
+                request -> isComplete.getAsBoolean()
+                        ? authenticating.admit(request)
+                        : CompletableFuture.completedFuture(new WebGate.Passage(
+                                request, ErrorFormat.JSON.replyTo(request, HttpGate.stillStarting()))),
+                request -> CompletableFuture.completedFuture(ErrorFormat.JSON.reply(
+                        404, "There is no endpoint " + request.path() + "; see docs/reference/http-api.md")));
         return new HttpRoutes(router, gate, Route.Options.DEFAULT, ErrorFormat.JSON);
     }
 
@@ -101,7 +99,7 @@ public final class HttpRoutes {
 
     private static WebRoute adapt(Handler handler, HttpGate gate, ErrorFormat errors) {
         return request -> CompletableFuture.completedFuture(request)
-                .thenCompose(admitted -> handler.handle(new HttpCall(admitted, gate.viewer(admitted))))
+                .thenCompose(admitted -> handler.handle(new HttpCall(admitted, gate)))
                 .exceptionally(error -> errors.replyTo(request, error));
     }
 

@@ -6,8 +6,6 @@ import org.apache.kafka.common.TopicPartition;
 /** Somebody who still needs records that retention would give up. */
 @FunctionalInterface
 public interface RetentionGuard {
-    /** Needs nothing. */
-    RetentionGuard NONE = partition -> Long.MAX_VALUE;
 
     /** The first offset that is still needed; asked only when something is to be given up. Does not block. */
     long neededFrom(TopicPartition partition);

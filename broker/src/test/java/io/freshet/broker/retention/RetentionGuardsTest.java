@@ -15,7 +15,7 @@ class RetentionGuardsTest {
 
         guards.add(any -> 70);
         guards.add(any -> 30);
-        guards.add(RetentionGuard.NONE);
+        guards.add(unguarded -> Long.MAX_VALUE);
 
         assertThat(guards.neededFrom(partition)).isEqualTo(30);
     }

@@ -47,7 +47,7 @@ public final class Printing {
 
     /** The lines of {@code table} that are not printed yet; nothing when the output is JSON. */
     public void table(TextTable table) {
-        table.takeLines().forEach(this::text);
+        table.takeLines(this::text);
     }
 
     /** A line of text in either form. */

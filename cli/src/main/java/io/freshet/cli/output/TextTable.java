@@ -4,6 +4,7 @@ package io.freshet.cli.output;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Formats rows as aligned columns. Each row is exactly one line, because control characters are replaced with visible symbols. Cells are
@@ -78,12 +79,18 @@ public final class TextTable {
 
     /** Returns the lines that were added since the previous call, without line terminators. */
     public List<String> takeLines() {
-        hasFixedWidths = true;
-        List<String> lines = pending.stream()
-                .map(line -> line instanceof Row row ? format(row.cells()) : NOTE_INDENT + ((Note) line).text())
-                .toList();
-        pending.clear();
+        List<String> lines = new ArrayList<>();
+        takeLines(lines::add);
         return lines;
+    }
+
+    /** The same, one line at a time: one wide cell makes every line wide, so together they may not fit in memory. */
+    public void takeLines(Consumer<String> sink) {
+        hasFixedWidths = true;
+        for (Line line : pending) {
+            sink.accept(line instanceof Row row ? format(row.cells()) : NOTE_INDENT + ((Note) line).text());
+        }
+        pending.clear();
     }
 
     /** Padding is written only in front of text, so no line ends with it. */

@@ -30,13 +30,13 @@ final class TextRows implements QueryRows {
     public void row(List<@Nullable String> values) {
         table.row(values.stream().map(value -> value == null ? "null" : value).toArray());
         if (++count >= MEASURED_ROWS) {
-            table.takeLines().forEach(out::println);
+            table.takeLines(out::println);
         }
     }
 
     /** Prints the remaining rows and the row count. */
     void end() {
-        table.takeLines().forEach(out::println);
+        table.takeLines(out::println);
         out.println(count == 1 ? "(1 row)" : "(" + count + " rows)");
     }
 }

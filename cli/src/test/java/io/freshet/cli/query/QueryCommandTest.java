@@ -74,6 +74,7 @@ class QueryCommandTest {
         assertThat(run("select x from orders")).isEqualTo(1);
         assertThat(run("select * from topics.order")).isEqualTo(1);
         assertThat(run("--as-of", "yesterday", "select 1")).isEqualTo(2);
-        assertThat(err.toString()).contains("\"x\" not found", "There are: topics.orders", "2026-01-31T18:00:00Z");
+        assertThat(err.toString())
+                .contains("\"x\" not found", "Available tables: topics.orders", "2026-01-31T18:00:00Z");
     }
 }

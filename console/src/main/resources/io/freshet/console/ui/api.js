@@ -29,11 +29,12 @@ export async function ask(path, signal, method = "GET", body = undefined) {
   if (response.status === 401 && path !== "login") dispatchEvent(new Event(VISITOR_CHANGED));
   const text = await response.text();
   if (response.status === 204) return null;
+  if (response.status === 404 && path === "login") throw new Error("This node does not serve the console. Open the console on a broker.");
   let answer;
   try {
     answer = JSON.parse(text);
   } catch {
-    throw new Error(response.status === 404 ? "This node does not serve the console. Open the console on a broker." : text.trim() || `The server returned HTTP ${response.status}`);
+    throw new Error(text.trim() || `The server returned HTTP ${response.status}`);
   }
   if (!response.ok) throw new Error(answer.error || `The server returned HTTP ${response.status}`);
   return answer;

@@ -55,13 +55,15 @@ public final class TablesFeature implements Feature {
 
     /** Table writers read through a Kafka client, so they start only now. */
     @Override
-    public synchronized void onServing() {
-        isServing = true;
+    public void onServing() {
         new TablePages(topics, service, this::lag).addTo(context.endpoints().http());
         new CatalogPages(service, new CatalogRights(topics, catalogAccess(context.config())))
                 .addTo(context.endpoints().http());
-        if (!assigned.isEmpty()) {
-            publish(assigned);
+        synchronized (this) {
+            isServing = true;
+            if (!assigned.isEmpty()) {
+                publish(assigned);
+            }
         }
     }
 
