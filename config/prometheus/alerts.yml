@@ -1,4 +1,4 @@
-# Alerts for Prometheus: name this file under rule_files. Each description says what to do first; docs/reference/metrics.md explains the series.
+# Prometheus alerting rules. Add this file to rule_files. Each description gives the first step to take; docs/reference/metrics.md describes the metrics.
 groups:
   - name: freshet
     rules:
@@ -7,61 +7,61 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          description: Other brokers have taken its partitions. Look at the process and at /readyz, then start it again.
+          summary: "{{ $labels.instance }} is not responding"
+          description: Check the process and /readyz, then restart the node. Partitions on the S3 WAL fail over automatically. Partitions on the block WAL stay offline unless wal.takeover.path is set.
       - alert: FreshetNoController
         expr: sum(kafka_controller_kafkacontroller_activecontrollercount) != 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} nodes lead the metadata quorum, not 1"
-          description: With none, topics and leaders cannot change. Bring back a majority of the controllers.
+          summary: "The cluster has {{ $value }} active controllers instead of 1"
+          description: Without an active controller, topics and partition leaders cannot change. Restore a majority of the controllers.
       - alert: FreshetPartitionsOffline
         expr: sum(kafka_controller_kafkacontroller_offlinepartitionscount) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partitions have no leader"
-          description: Their broker is gone and nobody may take over yet. docs/operations/failures.md says what they wait for.
+          description: Their broker is down and no other broker can take over yet. See docs/operations/failures.md for the possible causes.
       - alert: FreshetWalFailed
         expr: freshet_storage_wal_failed > 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} refuses writes to its WAL lane {{ $labels.lane }}"
-          description: See /readyz for the cause. A block lane needs its disk, an s3 lane the object store.
+          summary: "{{ $labels.instance }} is rejecting writes to WAL lane {{ $labels.lane }}"
+          description: Check /readyz for the cause. The block WAL depends on its disk, and the S3 WAL depends on the object store.
       - alert: FreshetWritersHeldBack
         expr: freshet_storage_overloaded > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} holds producers back"
-          description: Uploads lag behind appends. Look at the time of requests to the object store and at its errors.
+          summary: "{{ $labels.instance }} is throttling producers"
+          description: Uploads are lagging behind appends. Check the latency and error rate of object store requests.
       - alert: FreshetWalNearlyFull
         expr: freshet_storage_wal_used > 0.8
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "WAL lane {{ $labels.lane }} of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
-          description: At 100 % producers are held back. Look at the object store.
+          description: Producers are throttled at 100%. Check the object store.
       - alert: FreshetWalUnsealed
         expr: freshet_wal_s3_takeover_unsealed > 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} WALs of dead brokers are not sealed"
-          description: Their partitions cannot be written. Look at freshet_wal_s3_takeover_failures_total and at the object store.
+          summary: "{{ $value }} WALs of failed brokers are not sealed"
+          description: Their partitions cannot accept writes. Check freshet_wal_s3_takeover_failures_total and the object store.
       - alert: FreshetStoreRefuses
         expr: sum by (instance, op) (rate(freshet_objectstore_requests_total{outcome=~"unavailable|throttled|indeterminate|denied"}[5m])) > 0.1 * sum by (instance, op) (rate(freshet_objectstore_requests_total[5m]))
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanize }} failed requests ({{ $labels.op }}) a second at {{ $labels.instance }}"
-          description: More than a tenth fail. See the server's log for the store's answers.
+          summary: "{{ $value | humanize }} failed object store requests ({{ $labels.op }}) per second on {{ $labels.instance }}"
+          description: More than 10% of requests are failing. Check the server log for the object store's error responses.
       - alert: FreshetGroupLate
         expr: kafka_consumergroup_group_max_lag_seconds > 600 and deriv(kafka_consumergroup_group_max_lag_seconds[10m]) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind and does not catch up"
-          description: See whether its members run (kafka-consumer-groups.sh --describe), and whether there are enough of them.
+          summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind and is not catching up"
+          description: Check that the group's consumers are running (kafka-consumer-groups.sh --describe) and that there are enough of them.

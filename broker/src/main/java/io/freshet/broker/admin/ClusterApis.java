@@ -59,7 +59,7 @@ final class ClusterApis {
         }
         if (asked != EndpointType.BROKER) {
             throw new MismatchedEndpointTypeException(
-                    "The request was sent to a broker, but an endpoint of type " + asked + " was wanted");
+                    "The request was sent to a broker, but an endpoint of type " + asked + " was requested");
         }
         DescribeClusterResponseData answer = new DescribeClusterResponseData()
                 .setEndpointType(EndpointType.BROKER.id())

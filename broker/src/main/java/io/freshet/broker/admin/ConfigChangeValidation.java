@@ -141,7 +141,8 @@ public final class ConfigChangeValidation implements ConfigurationValidator {
                 others.setProperty(name, given.getProperty(name));
             } else if (perBroker) {
                 throw new InvalidRequestException(
-                        name + " holds for the whole cluster: change it with --entity-default, for no single broker");
+                        name + " is a cluster-wide configuration and cannot be set for a single broker. Use"
+                                + " --entity-default.");
             }
         });
         return others;
@@ -153,8 +154,9 @@ public final class ConfigChangeValidation implements ConfigurationValidator {
             return;
         }
         if (!perBroker) {
-            throw new InvalidRequestException(
-                    FreshetKeys.BROKER_DRAINED + " is of one broker, not of all: name the broker");
+            throw new InvalidRequestException(FreshetKeys.BROKER_DRAINED
+                    + " is a per-broker configuration and cannot be set as a cluster-wide default. Specify a"
+                    + " broker id.");
         }
         if (!isDrained.equals("true") && !isDrained.equals("false")) {
             throw new InvalidRequestException(FreshetKeys.BROKER_DRAINED + " must be true or false, not " + isDrained);

@@ -31,7 +31,7 @@ record ConfigRights(Rights rights) {
             case BROKER, BROKER_LOGGER, CLIENT_METRICS -> {
                 if (!rights.allowsCluster(caller, operation)) {
                     throw new ClusterAuthorizationException(
-                            caller.principal() + " lacks the right to " + operation + " the cluster");
+                            caller.principal() + " is not authorized to " + operation + " the cluster");
                 }
             }
             case UNKNOWN -> throw new InvalidRequestException("Unsupported resource type: " + resource.type());

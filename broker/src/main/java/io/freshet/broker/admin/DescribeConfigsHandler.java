@@ -79,7 +79,7 @@ final class DescribeConfigsHandler implements RequestHandler {
         } catch (RuntimeException e) {
             ApiError error = KafkaErrors.apiErrorOf(e);
             if (error.error() == Errors.UNKNOWN_SERVER_ERROR) {
-                LOG.error("Cannot describe {}", resource, e);
+                LOG.error("Failed to describe the configuration of {}", resource, e);
             }
             return new DescribeConfigsResult()
                     .setErrorCode(error.error().code())

@@ -22,13 +22,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class DynamicKeys {
     private static final String NO_COPIES =
-            "Has no effect: a partition moves without copying data, so there is nothing to slow down.";
+            "Has no effect: partitions move without copying data, so there is nothing to throttle.";
     private static final String NO_REPLICAS = "Has no effect: partitions have no follower replicas.";
-    private static final String OWN_THREADS = "Has no effect: the server chooses its threads by the machine's cores.";
+    private static final String OWN_THREADS =
+            "Has no effect: the server sizes its thread pools from the number of CPU cores.";
     private static final String NO_TIERS =
-            "Has no effect: all data lives in the object store, there is no second tier to copy to.";
-    private static final String ONE_CLEANER = "Has no effect: one thread compacts keys, with buffers of its own.";
-    private static final String READ_AT_START = "Has no effect before a restart: set it in the broker's file.";
+            "Has no effect: all data is stored in the object store, so there is no second tier to copy to.";
+    private static final String ONE_CLEANER =
+            "Has no effect: log compaction uses a single thread that manages its own buffers.";
+    private static final String READ_AT_START =
+            "Has no effect until a restart: set it in the broker's configuration file.";
 
     private static final Map<String, String> WITHOUT_EFFECT = withoutEffect();
 
@@ -114,12 +117,11 @@ final class DynamicKeys {
         }
         if (refused.contains("cordoned.log.dirs")) {
             throw new InvalidRequestException(
-                    "A broker keeps no partitions in log directories, so cordoned.log.dirs cannot"
-                            + " keep new ones away: set " + FreshetKeys.BROKER_DRAINED
-                            + "=true for the broker (freshet broker"
-                            + " drain)");
+                    "cordoned.log.dirs is not supported because partitions are not stored in log directories. To"
+                            + " keep partitions off a broker, set " + FreshetKeys.BROKER_DRAINED
+                            + "=true for it (freshet broker drain).");
         }
-        throw new InvalidRequestException("This broker cannot change " + refused
-                + " while it runs: set them in its configuration file and restart it");
+        throw new InvalidRequestException("Cannot update these configs dynamically: " + refused
+                + ". Set them in the broker's configuration file and restart it.");
     }
 }

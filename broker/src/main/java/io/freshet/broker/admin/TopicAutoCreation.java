@@ -80,7 +80,7 @@ public final class TopicAutoCreation {
         }
         CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
         request.topics().add(creatable(topic));
-        LOG.info("Creating topic {} because it was asked for", topic);
+        LOG.info("Auto-creating topic {}", topic);
         controller.createTopics(request, Set.of(topic)).whenComplete((response, error) -> {
             inFlight.remove(topic);
             report(topic, response, error);
@@ -97,13 +97,16 @@ public final class TopicAutoCreation {
 
     private static void report(String topic, @Nullable CreateTopicsResponseData response, @Nullable Throwable error) {
         if (response == null) {
-            LOG.warn("Topic {} could not be created; the next request for it tries again", topic, error);
+            LOG.warn(
+                    "Failed to auto-create topic {}; creation will be retried on the next request for it",
+                    topic,
+                    error);
             return;
         }
         response.topics().forEach(result -> {
             Errors code = Errors.forCode(result.errorCode());
             if (code != Errors.NONE && code != Errors.TOPIC_ALREADY_EXISTS) {
-                LOG.warn("Topic {} could not be created: {}: {}", topic, code, result.errorMessage());
+                LOG.warn("Failed to auto-create topic {}: {}: {}", topic, code, result.errorMessage());
             }
         });
     }

@@ -45,8 +45,8 @@ final class TopicLanes {
     static void check(Map<String, String> configs, List<String> lanes) {
         String lane = configs.get(NAME);
         if (lane != null && !lanes.contains(lane)) {
-            throw new InvalidConfigurationException("There is no WAL lane '" + lane + "': " + NAME + " must be one of "
-                    + lanes + ", the lanes that the brokers run (" + WalKeys.WAL_LANES + ")");
+            throw new InvalidConfigurationException("Unknown WAL lane '" + lane + "': " + NAME + " must be one of "
+                    + lanes + ", the lanes enabled on the brokers (" + WalKeys.WAL_LANES + ")");
         }
     }
 

@@ -57,14 +57,14 @@ public final class ApiRouter implements RequestHandler {
             ApiKeys api, int minVersion, int maxVersion, boolean isListed, RequestHandler handler) {
         if (minVersion > maxVersion || minVersion < api.oldestVersion() || maxVersion > api.latestVersion(false)) {
             throw new IllegalArgumentException("Cannot serve " + api + " in versions " + minVersion + " to "
-                    + maxVersion + ": the protocol library knows " + api.oldestVersion() + " to "
+                    + maxVersion + ": the protocol library supports versions " + api.oldestVersion() + " to "
                     + api.latestVersion(false));
         }
         EnumMap<ApiKeys, Route> changed = new EnumMap<>(routes);
         Route route = new Route(
                 new ServedVersions((short) minVersion, (short) maxVersion), entrances.apply(api), isListed, handler);
         if (changed.putIfAbsent(api, route) != null) {
-            throw new IllegalArgumentException(api + " has a handler already; register each API once");
+            throw new IllegalArgumentException(api + " already has a handler; register each API only once");
         }
         routes = changed;
         return this;
@@ -86,9 +86,8 @@ public final class ApiRouter implements RequestHandler {
         ApiKeys api = request.header().apiKey();
         Route route = routes.get(api);
         if (route == null || !route.accepts(api, request.header().apiVersion())) {
-            request.disconnect(
-                    "Received " + api + " in version " + request.header().apiVersion()
-                            + ", which is not among the versions that this broker told its clients");
+            request.disconnect("Received " + api + " request with version "
+                    + request.header().apiVersion() + ", which this broker does not advertise");
             return;
         }
         try {

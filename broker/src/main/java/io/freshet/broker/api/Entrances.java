@@ -235,7 +235,7 @@ public final class Entrances {
 
     private static IllegalArgumentException missing(ApiKeys api) {
         return new IllegalArgumentException(
-                "Nothing says who may call " + api + "; give it a row in " + Entrances.class.getSimpleName());
+                "No authorization rule is defined for " + api + "; add one to " + Entrances.class.getSimpleName());
     }
 
     private static Entrance group(

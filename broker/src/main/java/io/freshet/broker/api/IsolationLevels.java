@@ -14,8 +14,8 @@ public final class IsolationLevels {
             return true;
         }
         if (level != IsolationLevel.READ_UNCOMMITTED.id()) {
-            throw new InvalidRequestException(
-                    "There is no isolation level " + level + "; 0 is read uncommitted, 1 is read committed");
+            throw new InvalidRequestException("Unknown isolation level " + level
+                    + "; valid values are 0 (read_uncommitted) and 1 (read_committed)");
         }
         return false;
     }

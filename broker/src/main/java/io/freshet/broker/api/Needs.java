@@ -47,7 +47,7 @@ final class Needs {
     /** A group's id where the protocol allows none. */
     static String named(@Nullable String group) {
         if (group == null) {
-            throw new InvalidRequestException("The request names no group");
+            throw new InvalidRequestException("The request does not specify a group id");
         }
         return group;
     }
@@ -60,7 +60,7 @@ final class Needs {
 
     /** For those who see no message, the code alone speaks: it is that of the exception's type, see {@link ApiException}. */
     private static String lacking(KafkaRequest request, AclOperation operation, String resource) {
-        return request.principal() + " lacks the right to " + operation + " " + resource
-                + "; kafka-acls.sh gives rights";
+        return request.principal() + " is not authorized to " + operation + " " + resource
+                + "; use kafka-acls.sh to grant permissions";
     }
 }

@@ -27,7 +27,7 @@ public final class Replies {
             return request;
         });
         answered.exceptionally(error -> {
-            LOG.error("Could not answer {} from {}", request.header(), request.connectionId(), error);
+            LOG.error("Failed to respond to request {} from {}", request.header(), request.connectionId(), error);
             return request;
         });
     }
@@ -55,13 +55,18 @@ public final class Replies {
     public static void fail(KafkaRequest request, Throwable error) {
         Errors code = KafkaErrors.codeOf(request.header().apiKey(), error);
         if (code == Errors.UNKNOWN_SERVER_ERROR) {
-            LOG.error("Unexpected failure of {} from {}", request.header(), request.connectionId(), error);
+            LOG.error(
+                    "Unexpected error while handling request {} from {}",
+                    request.header(),
+                    request.connectionId(),
+                    error);
         } else {
             LOG.debug("{} from {} failed with {}", request.header(), request.connectionId(), code, error);
         }
         AbstractResponse response = errorResponse(request, error);
         if (response == null) {
-            request.disconnect(request.header().apiKey() + " failed with " + code + " and has no answer to tell it in");
+            request.disconnect(request.header().apiKey() + " failed with " + code
+                    + " and has no response that can carry the error");
         } else {
             request.respond(response);
         }
@@ -73,7 +78,7 @@ public final class Replies {
                     .getErrorResponse(
                             0, KafkaErrors.exceptionOf(request.header().apiKey(), error));
         } catch (RuntimeException e) {
-            LOG.error("No error response can be made for {}", request.header(), e);
+            LOG.error("Failed to build an error response for request {}", request.header(), e);
             return null;
         }
     }

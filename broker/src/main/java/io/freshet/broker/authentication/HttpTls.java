@@ -50,9 +50,9 @@ public final class HttpTls implements AutoCloseable {
         if (asks && !trustsSomebody(values)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The HTTP listener asks for certificates and cannot tell whose are true: set"
-                            + " listener.name.http.ssl.truststore.location to a file with the certificates that sign"
-                            + " them");
+                    "The HTTP listener requests client certificates but has no truststore. Set"
+                            + " listener.name.http.ssl.truststore.location to a file that contains the CA"
+                            + " certificates.");
         }
         return new HttpTls(TlsKeys.open(NAME, values, clientAuth, clock), new Principals(values), asks);
     }

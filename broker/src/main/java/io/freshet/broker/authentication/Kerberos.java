@@ -54,7 +54,7 @@ final class Kerberos {
                             () -> Sasl.createSaslServer(
                                     SaslConfigs.GSSAPI_MECHANISM, own.serviceName(), own.hostName(), values, handler));
         } catch (CompletionException e) {
-            throw new SaslException("The node's own principal " + own + " cannot be used", e.getCause());
+            throw new SaslException("The node's Kerberos principal " + own + " cannot be used", e.getCause());
         }
     }
 }

@@ -65,7 +65,7 @@ public final class ListenerSecurities implements AutoCloseable {
     public ListenerSecurity of(String name) {
         ListenerSecurity security = byName.get(name);
         if (security == null) {
-            throw new IllegalArgumentException("No listener " + name + " was opened");
+            throw new IllegalArgumentException("Listener " + name + " has not been opened");
         }
         return security;
     }

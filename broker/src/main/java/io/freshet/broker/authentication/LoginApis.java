@@ -30,13 +30,16 @@ public final class LoginApis {
                         ApiKeys.SASL_HANDSHAKE,
                         request -> Replies.fail(
                                 request,
-                                new IllegalSaslStateException("This listener has no SASL, or the login is over")))
+                                new IllegalSaslStateException(
+                                        "SASL is not enabled on this listener, or authentication has already"
+                                                + " completed")))
                 .register(
                         ApiKeys.SASL_AUTHENTICATE,
                         request -> Replies.fail(
                                 request,
                                 new IllegalSaslStateException(
-                                        "SaslAuthenticate came without SaslHandshake before it")));
+                                        "Received a SaslAuthenticate request without a preceding SaslHandshake"
+                                                + " request")));
     }
 
     /** Adds what administrators do with users. */

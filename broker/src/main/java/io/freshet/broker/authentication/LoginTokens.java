@@ -99,7 +99,8 @@ public final class LoginTokens implements MetadataNode.ImageListener {
                 credentialCache(mechanism).put(token.tokenId(), made);
                 return made;
             } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("This Java lacks what " + mechanism + " needs", e);
+                throw new IllegalStateException(
+                        "This JVM does not provide the algorithms that " + mechanism + " requires", e);
             }
         }
     }

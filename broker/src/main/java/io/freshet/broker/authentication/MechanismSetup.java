@@ -39,32 +39,33 @@ record MechanismSetup(ListenerName listener, String mechanism, Map<String, Objec
     /** @throws FreshetException INVALID if this version does not serve the mechanism, or it cannot work here */
     void requireServed(boolean hasUsers) {
         if (isScram() && !hasUsers) {
-            throw invalid(
-                    "cannot serve " + mechanism + ", since its users are known only once the controllers have found"
-                            + " each other: use PLAIN, or SSL with ssl.client.auth=required");
+            throw invalid("cannot use " + mechanism
+                    + " because its credentials are not available until the controller quorum has formed. Use"
+                    + " PLAIN, or SSL with ssl.client.auth=required.");
         }
         boolean isPlain = mechanism.equals(PlainSaslServer.PLAIN_MECHANISM);
         if (!isPlain && !isScram() && !isKerberos() && !mechanism.equals(OAUTHBEARER)) {
-            throw invalid("asks for the SASL mechanism " + mechanism + ", but this version serves SCRAM-SHA-512,"
-                    + " SCRAM-SHA-256, PLAIN, OAUTHBEARER and GSSAPI: name some of them in " + listener.configPrefix()
+            throw invalid("enables the unsupported SASL mechanism " + mechanism
+                    + ". The supported mechanisms are SCRAM-SHA-512, SCRAM-SHA-256, PLAIN, OAUTHBEARER and GSSAPI;"
+                    + " list one or more of them in " + listener.configPrefix()
                     + BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG);
         }
         if (isPlain && !hasModule() && handlerClass() == null) {
-            throw invalid("serves PLAIN and knows no users: set " + listener.configPrefix()
+            throw invalid("enables PLAIN but defines no users. Set " + listener.configPrefix()
                     + key(SaslConfigs.SASL_JAAS_CONFIG) + "=" + PlainLoginModule.class.getName()
                     + " required user_NAME=\"PASSWORD\";");
         }
         if (isKerberos() && !hasModule()) {
-            throw invalid("serves GSSAPI and has no Kerberos key: set " + listener.configPrefix()
+            throw invalid("enables GSSAPI but has no Kerberos keytab. Set " + listener.configPrefix()
                     + key(SaslConfigs.SASL_JAAS_CONFIG) + "=com.sun.security.auth.module.Krb5LoginModule required"
                     + " useKeyTab=true storeKey=true keyTab=\"FILE\" principal=\"kafka/HOST@REALM\";");
         }
         if (mechanism.equals(OAUTHBEARER)
                 && handlerClass() == null
                 && values.get(SaslConfigs.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL) == null) {
-            throw invalid("serves OAUTHBEARER and cannot tell whose tokens are true: set " + listener.configPrefix()
+            throw invalid("enables OAUTHBEARER but has no keys to validate tokens with. Set " + listener.configPrefix()
                     + SaslConfigs.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL
-                    + " to the address, or file:, of the issuer's keys");
+                    + " to the URL (or file: URL) of the issuer's JWKS.");
         }
     }
 

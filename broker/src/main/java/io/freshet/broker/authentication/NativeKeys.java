@@ -48,11 +48,11 @@ final class NativeKeys {
             requireDefaultProviders(values);
             requireSameHandshake(jdk.createServerSslEngine("", 0));
             NativeTls tls = withOnlyKey(jdk.keystore(), keyPassword(values));
-            LOG.info("Listener {} speaks TLS 1.3 by BoringSSL", listener);
+            LOG.info("Listener {} uses BoringSSL for TLS 1.3", listener);
             return tls;
         } catch (GeneralSecurityException | SSLException | IllegalArgumentException e) {
             LOG.info(
-                    "Listener {} speaks TLS by the JDK, which takes more CPU than BoringSSL: {}",
+                    "Listener {} uses the JDK's TLS implementation, which needs more CPU than BoringSSL: {}",
                     listener,
                     Causes.of(e));
             return null;
@@ -67,16 +67,16 @@ final class NativeKeys {
             require(!name.startsWith("jdk.tls."), name + " is set");
         }
         String provider = Cipher.getInstance("AES/GCM/NoPadding").getProvider().getName();
-        require(provider.equals("SunJCE"), "this Java encrypts by " + provider);
+        require(provider.equals("SunJCE"), "the JVM's cipher provider is " + provider);
     }
 
     private static void requireSameHandshake(SSLEngine jdk) throws GeneralSecurityException {
         // BoringSSL would refuse clients whose keys are Ed25519 or P-521.
-        require(!jdk.getNeedClientAuth() && !jdk.getWantClientAuth(), "it asks clients for certificates");
+        require(!jdk.getNeedClientAuth() && !jdk.getWantClientAuth(), "the listener requests client certificates");
         require(List.of(jdk.getEnabledProtocols()).contains(NativeTls.PROTOCOL), "TLS 1.3 is not enabled");
         require(
                 List.of(jdk.getEnabledCipherSuites()).containsAll(NativeTls.CIPHER_SUITES),
-                "some cipher suites of TLS 1.3 are not enabled");
+                "some TLS 1.3 cipher suites are not enabled");
     }
 
     private static NativeTls withOnlyKey(KeyStore store, char @Nullable [] password)
@@ -87,10 +87,10 @@ final class NativeKeys {
                 aliases.add(alias);
             }
         }
-        require(aliases.size() == 1, "it has " + aliases.size() + " keys");
+        require(aliases.size() == 1, "the keystore contains " + aliases.size() + " keys");
         PrivateKey key = (PrivateKey) store.getKey(aliases.get(0), password);
-        require(KEY_ALGORITHMS.contains(key.getAlgorithm()), "its key is " + key.getAlgorithm());
-        require(key.getEncoded() != null, "its key cannot leave its store");
+        require(KEY_ALGORITHMS.contains(key.getAlgorithm()), "the key algorithm is " + key.getAlgorithm());
+        require(key.getEncoded() != null, "the private key cannot be exported from the keystore");
         return new NativeTls(
                 key,
                 Stream.of(store.getCertificateChain(aliases.get(0)))

@@ -93,12 +93,12 @@ public final class PasswordLogins {
                 continue; // perhaps another mechanism knows the user
             }
         }
-        throw new SaslAuthenticationException("wrong user or password");
+        throw new SaslAuthenticationException("invalid username or password");
     }
 
     private static Identity plain(Exchange exchange, String user, String password) {
         if (user.isEmpty() || user.indexOf('\0') >= 0 || password.indexOf('\0') >= 0) {
-            throw new SaslAuthenticationException("no such user");
+            throw new SaslAuthenticationException("unknown user");
         }
         return known(exchange.answer(("\0" + user + "\0" + password).getBytes(StandardCharsets.UTF_8)));
     }
@@ -127,14 +127,14 @@ public final class PasswordLogins {
         try {
             return new ScramSaslClient(ScramMechanism.forMechanismName(mechanism), credentials);
         } catch (NoSuchAlgorithmException e) {
-            throw new SaslException("This JVM cannot do " + mechanism, e);
+            throw new SaslException("This JVM does not support " + mechanism, e);
         }
     }
 
     private static Identity known(Step last) {
         Identity identity = last.identity();
         if (identity == null) {
-            throw new SaslAuthenticationException("the login did not come to an end");
+            throw new SaslAuthenticationException("authentication did not complete");
         }
         return identity;
     }

@@ -29,10 +29,11 @@ public final class PeerConnections {
         if (hasSasl && lacksKerberosKey(listener, config)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Nodes log in to each other on listener " + listener.name() + ", by GSSAPI unless something else is"
-                            + " said, and this one has no Kerberos key: set sasl.mechanism.inter.broker.protocol for"
-                            + " brokers and sasl.mechanism.controller.protocol for controllers, or give the nodes a"
-                            + " PLAINTEXT listener of their own by inter.broker.listener.name");
+                    "Nodes authenticate to each other on listener " + listener.name()
+                            + " with GSSAPI by default, but this node has no Kerberos keytab. Set"
+                            + " sasl.mechanism.inter.broker.protocol for brokers and"
+                            + " sasl.mechanism.controller.protocol for controllers, or set"
+                            + " inter.broker.listener.name to a dedicated PLAINTEXT listener.");
         }
         try {
             return new RenewedConnections(ChannelBuilders.clientChannelBuilder(
@@ -46,9 +47,9 @@ public final class PeerConnections {
         } catch (KafkaException | IllegalArgumentException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "This node cannot reach others on their listener " + listener.name() + ": " + Causes.of(e)
-                            + ". Check the ssl.* and sasl.* keys, or give the nodes a PLAINTEXT listener of their own by"
-                            + " inter.broker.listener.name",
+                    "This node cannot connect to other nodes on listener " + listener.name() + ": " + Causes.of(e)
+                            + ". Check the ssl.* and sasl.* configurations, or set inter.broker.listener.name"
+                            + " to a dedicated PLAINTEXT listener.",
                     e);
         }
     }

@@ -30,7 +30,8 @@ final class RenewedConnections implements ChannelBuilder {
                 files.reconfigure(Map.of()); // looks whether the files have changed
             } catch (KafkaException e) {
                 LOG.error(
-                        "Other nodes are shown the old certificate, since the new one cannot be used: {}",
+                        "Connections to other nodes keep using the old certificate because the new one cannot be"
+                                + " used: {}",
                         Causes.of(e));
             }
         }
@@ -39,7 +40,7 @@ final class RenewedConnections implements ChannelBuilder {
 
     @Override
     public void configure(Map<String, ?> values) {
-        throw new IllegalStateException("These connections are configured already");
+        throw new IllegalStateException("These connections are already configured");
     }
 
     @Override

@@ -65,7 +65,7 @@ final class SaslExchange implements Exchange {
         try {
             server.dispose();
         } catch (SaslException e) {
-            LOG.debug("A SASL server could not be disposed of", e);
+            LOG.debug("Failed to dispose of a SASL server", e);
         }
     }
 }

@@ -79,7 +79,7 @@ final class SaslServers implements SaslMechanisms, AutoCloseable {
         } catch (KafkaException | IllegalArgumentException | LoginException e) {
             servers.close();
             throw new FreshetException(
-                    ErrorKind.INVALID, "Listener " + listener + " cannot serve SASL: " + Causes.of(e), e);
+                    ErrorKind.INVALID, "Listener " + listener + " failed to initialize SASL: " + Causes.of(e), e);
         } catch (FreshetException e) {
             servers.close();
             throw e;
@@ -124,11 +124,11 @@ final class SaslServers implements SaslMechanisms, AutoCloseable {
         try {
             SaslServer server = newServer(mechanism, peer);
             if (server == null) {
-                throw new IllegalStateException("No SASL server for " + mechanism);
+                throw new IllegalStateException("Failed to create a SASL server for " + mechanism);
             }
             return new SaslExchange(server, clock, maxReauthMs(mechanism), () -> principal(server, peer));
         } catch (SaslException e) {
-            throw new IllegalStateException("No SASL server for " + mechanism + ": " + Causes.of(e), e);
+            throw new IllegalStateException("Failed to create a SASL server for " + mechanism + ": " + Causes.of(e), e);
         }
     }
 

@@ -64,16 +64,17 @@ final class TlsKeys implements AutoCloseable {
         } catch (KafkaException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Listener " + listener + " cannot speak TLS: " + Causes.of(e) + ". Check " + KEYS + hint(e),
+                    "Listener " + listener + " failed to initialize TLS: " + Causes.of(e) + ". Check " + KEYS + hint(e),
                     e);
         }
         if (factory.sslEngineFactory().keystore() == null
                 && values.get(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG) == null) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Listener " + listener + " speaks TLS and has no certificate: set ssl.keystore.location, or"
-                            + " listener.name." + listener.toLowerCase(java.util.Locale.ROOT)
-                            + ".ssl.keystore.location, as docs/guides/tls.md shows");
+                    "Listener " + listener
+                            + " uses TLS but has no certificate. Set ssl.keystore.location or listener.name."
+                            + listener.toLowerCase(java.util.Locale.ROOT)
+                            + ".ssl.keystore.location; see docs/guides/tls.md.");
         }
         TlsKeys keys = new TlsKeys(listener, values, clientAuth, clock, factory);
         keys.tellOfEnd();
@@ -89,9 +90,9 @@ final class TlsKeys implements AutoCloseable {
     private static String hint(Throwable error) {
         String causes = Causes.of(error);
         if (causes.contains("Private key could not be loaded")) {
-            return "; the key must be in PKCS 8, as 'openssl pkcs8 -topk8 -nocrypt' writes it";
+            return "; the key must be in PKCS#8 format (convert it with 'openssl pkcs8 -topk8 -nocrypt')";
         }
-        return causes.contains("Invalid keystore format") ? "; a PEM file needs ssl.keystore.type=PEM" : "";
+        return causes.contains("Invalid keystore format") ? "; a PEM file requires ssl.keystore.type=PEM" : "";
     }
 
     SSLEngine newEngine(InetAddress client, int port) {
@@ -120,16 +121,16 @@ final class TlsKeys implements AutoCloseable {
                     preferNative();
                 }
                 told = "";
-                LOG.info("Listener {} uses its new certificates from now on", listener);
+                LOG.info("Listener {} reloaded its certificates", listener);
             }
             tellOfEnd();
         } catch (KafkaException e) {
             String why = Causes.of(e);
-            tell("Listener " + listener + " keeps its old certificates, since the new ones cannot be used: " + why
+            tell("Listener " + listener + " keeps its old certificates because the new ones cannot be used: " + why
                     + (why.contains("do not match") || why.contains("does not match")
-                            ? ". Restart the broker, or allow other names by ssl.allow.dn.changes and"
-                                    + " ssl.allow.san.changes"
-                            : ". Mend the files: they are tried again every few seconds"));
+                            ? ". Restart the broker, or allow name changes with ssl.allow.dn.changes and"
+                                    + " ssl.allow.san.changes."
+                            : ". Fix the files; the reload is retried every few seconds."));
         }
     }
 
@@ -146,9 +147,9 @@ final class TlsKeys implements AutoCloseable {
         Instant now = Instant.ofEpochMilli(clock.wallMs());
         end().filter(end -> end.isBefore(now.plus(WARNING_BEFORE_END)))
                 .ifPresent(end -> tell("The certificate of listener " + listener
-                        + (end.isBefore(now) ? " has expired at " : " expires at ") + end
-                        + (end.isBefore(now) ? ", and clients refuse it" : "")
-                        + ". Put a new one in its file: it is used within seconds, without a restart"));
+                        + (end.isBefore(now) ? " expired at " : " expires at ") + end
+                        + (end.isBefore(now) ? ", and clients reject it" : "")
+                        + ". Replace the certificate file; it is reloaded within seconds, without a restart."));
     }
 
     /** Says a thing once, until something else is to be said. */
@@ -175,7 +176,7 @@ final class TlsKeys implements AutoCloseable {
             }
             return first;
         } catch (KeyStoreException e) {
-            throw new KafkaException("The key store cannot be listed", e);
+            throw new KafkaException("Failed to list the entries of the keystore", e);
         }
     }
 

@@ -53,7 +53,7 @@ final class CleanedBatches implements BatchTransform {
             result = records.filterTo(survivors, target, buffers, maxDecompressedBytes);
         } catch (KafkaException e) {
             throw new FreshetException(
-                    ErrorKind.CORRUPT, "Record batches could not be read for cleaning: " + e.getMessage(), e);
+                    ErrorKind.CORRUPT, "Failed to read record batches for log compaction: " + e.getMessage(), e);
         }
         meters.recordsRead.increment(result.messagesRead());
         meters.recordsRemoved.increment(result.messagesRead() - result.messagesRetained());

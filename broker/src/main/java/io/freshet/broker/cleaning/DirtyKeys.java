@@ -49,7 +49,10 @@ final class DirtyKeys implements StreamRewriter.Visitor {
         try {
             return new SkimpyOffsetMap((int) Math.max(MIN_MAP_BYTES, Math.min(wanted, bound)));
         } catch (NoSuchAlgorithmException e) {
-            throw new FreshetException(ErrorKind.INTERNAL, "This Java has no MD5; use one that has", e);
+            throw new FreshetException(
+                    ErrorKind.INTERNAL,
+                    "This JVM does not provide MD5, which log compaction requires. Use a JVM that provides it.",
+                    e);
         }
     }
 
@@ -69,7 +72,7 @@ final class DirtyKeys implements StreamRewriter.Visitor {
             }
             return true;
         } catch (DigestException e) {
-            throw new FreshetException(ErrorKind.INTERNAL, "A key could not be hashed", e);
+            throw new FreshetException(ErrorKind.INTERNAL, "Failed to hash a record key", e);
         }
     }
 

@@ -114,12 +114,12 @@ public final class LogCleaning implements AutoCloseable {
                     .whenComplete((isCleaned, error) -> {
                         if (error != null && !closed) {
                             meters.failures.increment();
-                            LOG.warn("A round of key compaction failed; the next one tries again", error);
+                            LOG.warn("Log compaction round failed; retrying in the next round", error);
                         }
                         next(error == null && isCleaned ? 0 : config.backoffMs());
                     });
         } catch (RejectedExecutionException e) {
-            LOG.debug("The executor takes no round of key compaction now", e);
+            LOG.debug("Skipping a log compaction round because the executor rejected it", e);
             next(config.backoffMs());
         }
     }
@@ -218,10 +218,12 @@ public final class LogCleaning implements AutoCloseable {
                 .run(candidate.range(), candidate.segments())
                 .thenApply(end -> {
                     LOG.info(
-                            "Cleaned {} from {} to {} in {} ms ({} bytes were clean, {} dirty)",
+                            "Log compaction of {} from offset {} to {} took {} ms ({} clean bytes, {} dirty bytes)",
                             partition.id(),
                             candidate.range().firstDirtyOffset(),
-                            end.isPresent() ? end.get() : "nowhere, as its segments changed meanwhile",
+                            end.isPresent()
+                                    ? end.get()
+                                    : "none (result discarded because the segments changed concurrently)",
                             (parts.clock().nanoTime() - startNanos) / 1_000_000,
                             candidate.range().cleanBytes(),
                             candidate.range().dirtyBytes());
@@ -236,7 +238,7 @@ public final class LogCleaning implements AutoCloseable {
         }
         if (cause.kind().isRetriable() || PASSING.contains(cause.kind())) {
             LOG.info(
-                    "Cleaning of {} ended early ({}: {}); a later round tries again",
+                    "Log compaction of {} was aborted ({}: {}); retrying in a later round",
                     partition.id(),
                     cause.kind(),
                     cause.getMessage());
@@ -244,7 +246,7 @@ public final class LogCleaning implements AutoCloseable {
         }
         meters.failures.increment();
         quarantinedAtNanos.put(partition.id(), parts.clock().nanoTime());
-        LOG.error("{} cannot be cleaned and is left alone for an hour", partition.id(), cause);
+        LOG.error("Log compaction of {} failed; skipping the partition for one hour", partition.id(), cause);
         return false;
     }
 

@@ -100,7 +100,7 @@ final class Survivors extends RecordFilter {
         try {
             return record.offset() >= map.get(record.key());
         } catch (DigestException e) {
-            throw new KafkaException("A key could not be hashed", e);
+            throw new KafkaException("Failed to hash a record key", e);
         }
     }
 

@@ -34,8 +34,9 @@ public record AuthorizerSettings(Set<String> superUsers, boolean isOpenWithoutAc
             return Optional.empty();
         }
         if (!type.equals(StandardAuthorizer.class.getName())) {
-            throw invalid(CLASS + "=" + type + " is not served; set " + StandardAuthorizer.class.getName()
-                    + ", Kafka's own, or leave it out, which lets everybody do everything");
+            throw invalid(
+                    CLASS + "=" + type + " is not supported. Set it to Kafka's " + StandardAuthorizer.class.getName()
+                            + ", or remove it to disable authorization and allow all operations.");
         }
         return Optional.of(new AuthorizerSettings(superUsers(values), isOpenWithoutAcls(values)));
     }
@@ -58,9 +59,9 @@ public record AuthorizerSettings(Set<String> superUsers, boolean isOpenWithoutAc
                 return text;
             }
         } catch (IllegalArgumentException e) {
-            throw invalid(SUPER_USERS + " names '" + text + "', which has no type; write User:" + text);
+            throw invalid(SUPER_USERS + " contains '" + text + "', which has no principal type. Use User:" + text);
         }
-        throw invalid(SUPER_USERS + " names '" + text + "'; put ';' between users, not ','");
+        throw invalid(SUPER_USERS + " contains '" + text + "'. Separate principals with ';', not ','.");
     }
 
     private static boolean isOpenWithoutAcls(Map<String, String> values) {
@@ -80,15 +81,17 @@ public record AuthorizerSettings(Set<String> superUsers, boolean isOpenWithoutAc
         boolean isAnonymous = quorum.listeners().stream()
                 .anyMatch(listener -> listener.securityProtocol() == SecurityProtocol.PLAINTEXT);
         if (hasPeers && isAnonymous && !superUsers.contains(KafkaPrincipal.ANONYMOUS.toString())) {
-            throw invalid("The controllers speak PLAINTEXT with each other, where every node is "
+            throw invalid("The controllers communicate over PLAINTEXT, where every node has the principal "
                     + KafkaPrincipal.ANONYMOUS
-                    + ", and " + SUPER_USERS + " does not name it: they would refuse each other. Give the controller"
-                    + " listener a protocol that authenticates, and name the nodes in " + SUPER_USERS);
+                    + ", but " + SUPER_USERS
+                    + " does not include it, so they would deny each other's requests. Use a security protocol"
+                    + " with authentication for the controller listener, and list the nodes' principals in "
+                    + SUPER_USERS);
         }
     }
 
     private static FreshetException invalid(String message) {
-        return new FreshetException(ErrorKind.INVALID, "Configuration refused: " + message);
+        return new FreshetException(ErrorKind.INVALID, "Invalid configuration: " + message);
     }
 
     /** In the form that Kafka's authorizer takes. */

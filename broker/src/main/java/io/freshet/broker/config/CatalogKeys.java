@@ -41,43 +41,45 @@ public final class CatalogKeys {
                         CLUSTER,
                         ConfigDef.ValidString.in(CLUSTER, "rest", "jdbc", "glue", "s3tables"),
                         MEDIUM,
-                        "The catalog that tables are in: cluster (the brokers' own), rest (Iceberg's REST protocol), jdbc,"
-                                + " glue or s3tables. All brokers name the same one.")
+                        "The catalog in which tables are registered: cluster (built into the brokers), rest (an"
+                                + " Iceberg REST catalog), jdbc, glue or s3tables. Must be the same on all brokers.")
                 .define(
                         URI_KEY,
                         STRING,
                         "",
                         MEDIUM,
-                        "Address of a rest or jdbc catalog. glue and s3tables have those of their region.")
+                        "The URI of a rest or jdbc catalog. For glue and s3tables, it defaults to the endpoint of"
+                                + " the region.")
                 .define(
                         WAREHOUSE,
                         STRING,
                         "",
                         MEDIUM,
-                        "What the catalog calls its warehouse; with s3tables the ARN of the table bucket; with jdbc the name"
-                                + " of the catalog within the database (freshet).")
+                        "The warehouse name in the catalog. For s3tables, the ARN of the table bucket. For jdbc, the"
+                                + " name of the catalog in the database (freshet by default).")
                 .define(
                         AUTH,
                         STRING,
                         "",
                         ConfigDef.ValidString.in("", "none", "basic", "token", "oauth2", "sigv4"),
                         MEDIUM,
-                        "How brokers log in to a rest catalog: none, basic, token, oauth2 or sigv4. Empty: none without"
-                                + " table.catalog.credential, else oauth2.")
+                        "How brokers authenticate to a rest catalog: none, basic, token, oauth2 or sigv4. If empty,"
+                                + " oauth2 is used when table.catalog.credential is set, and none otherwise.")
                 .define(
                         CREDENTIAL,
                         PASSWORD,
                         "",
                         MEDIUM,
-                        "What they log in with: user:password (basic, jdbc), the token, id:secret (oauth2), or"
-                                + " accessKey:secretKey (sigv4; empty: AWS's default chain).")
-                .define(REGION, STRING, "", LOW, "Region of AWS that requests are signed for.")
+                        "The credential for the catalog: user:password (basic, jdbc), the token (token), id:secret"
+                                + " (oauth2), or accessKey:secretKey (sigv4; if empty, the default AWS credentials"
+                                + " chain is used).")
+                .define(REGION, STRING, "", LOW, "The AWS region for which catalog requests are signed.")
                 .define(
                         PROPERTIES,
                         PASSWORD,
                         "",
                         LOW,
-                        "Further properties of the catalog in Iceberg's words, as in"
+                        "Additional Iceberg catalog properties, for example"
                                 + " scope=catalog,oauth2-server-uri=https://login.example/token.");
     }
 
@@ -87,9 +89,11 @@ public final class CatalogKeys {
         String credential = secret(config, CREDENTIAL);
         if (type.equals(CLUSTER)) {
             for (String key : new String[] {URI_KEY, WAREHOUSE, AUTH, REGION}) {
-                require(config.getString(key).isBlank(), key + " needs " + TYPE + ": rest, jdbc, glue or s3tables");
+                require(
+                        config.getString(key).isBlank(),
+                        key + " requires " + TYPE + " to be rest, jdbc, glue or s3tables");
             }
-            require(credential.isEmpty(), CREDENTIAL + " needs " + TYPE + ": rest, jdbc, glue or s3tables");
+            require(credential.isEmpty(), CREDENTIAL + " requires " + TYPE + " to be rest, jdbc, glue or s3tables");
             return Optional.empty();
         }
         Kind kind = Kind.valueOf(type);
@@ -99,19 +103,19 @@ public final class CatalogKeys {
         String uri = uri(kind, config.getString(URI_KEY).strip(), region);
         require(
                 login != Login.sigv4 || !region.isEmpty(),
-                REGION + " is missing: requests to " + uri + " are signed for a region, as in eu-central-1");
+                REGION + " is required because requests to " + uri + " are signed for a region, such as eu-central-1");
         require(
                 kind != Kind.s3tables || warehouse.matches(TABLE_BUCKET),
-                WAREHOUSE + " must be the ARN of a table bucket, as in"
+                WAREHOUSE + " must be the ARN of a table bucket, such as"
                         + " arn:aws:s3tables:eu-central-1:123456789012:bucket/orders");
         boolean hasTwoParts = credential.indexOf(':') > 0;
         boolean needsTwo = kind == Kind.jdbc || login == Login.basic || login == Login.sigv4;
         require(
                 credential.isEmpty() || !needsTwo || hasTwoParts,
-                CREDENTIAL + " must have two parts with a colon between");
+                CREDENTIAL + " must have two parts separated by a colon");
         require(
                 !credential.isEmpty() || login == Login.none || login == Login.sigv4,
-                CREDENTIAL + " is missing, and " + AUTH + "=" + login + " needs it");
+                CREDENTIAL + " is required when " + AUTH + "=" + login + "");
         return Optional.of(new ExternalCatalog(
                 kind, uri, warehouse, login, credential, region, properties(secret(config, PROPERTIES))));
     }
@@ -126,7 +130,7 @@ public final class CatalogKeys {
             Login own = kind == Kind.jdbc ? Login.none : Login.sigv4;
             require(
                     given.isEmpty() || given.equals(own.name()),
-                    AUTH + "=" + given + " is for " + TYPE + "=rest; leave it out with " + kind);
+                    AUTH + "=" + given + " applies only to " + TYPE + "=rest; remove it for " + kind);
             return own;
         }
         return given.isEmpty() ? credential.isEmpty() ? Login.none : Login.oauth2 : Login.valueOf(given);
@@ -136,28 +140,33 @@ public final class CatalogKeys {
         if (kind == Kind.jdbc) {
             require(
                     given.startsWith("jdbc:"),
-                    URI_KEY + " must be a JDBC address, as in jdbc:postgresql://db.example/tables");
+                    URI_KEY + " must be a JDBC URL, such as jdbc:postgresql://db.example/tables");
             require(
                     !given.toLowerCase(java.util.Locale.ROOT).contains("password="),
-                    URI_KEY + " holds a password, and is shown to everybody: give user:password in " + CREDENTIAL);
+                    URI_KEY + " must not contain a password because its value is not hidden. Put user:password in "
+                            + CREDENTIAL);
             return given;
         }
         if (given.isEmpty() && kind != Kind.rest) {
-            require(!region.isEmpty(), REGION + " is missing: " + kind + " has an address in each region");
+            require(
+                    !region.isEmpty(),
+                    REGION + " is required because " + kind + " has a separate endpoint in each region");
             return "https://" + kind + "." + region + ".amazonaws.com/iceberg";
         }
         URI parsed;
         try {
             parsed = URI.create(given);
         } catch (IllegalArgumentException e) {
-            throw new FreshetException(ErrorKind.INVALID, URI_KEY + " is no address: " + e.getMessage(), e);
+            throw new FreshetException(ErrorKind.INVALID, URI_KEY + " is not a valid URI: " + e.getMessage(), e);
         }
         boolean isHttp = "http".equals(parsed.getScheme()) || "https".equals(parsed.getScheme());
-        require(isHttp && parsed.getHost() != null, URI_KEY + " must be as in https://catalog.example/api/catalog");
+        require(
+                isHttp && parsed.getHost() != null,
+                URI_KEY + " must be an HTTP or HTTPS URL, such as https://catalog.example/api/catalog");
         require(
                 parsed.getUserInfo() == null,
-                URI_KEY + " holds a login, and is shown to everybody: give it in " + CREDENTIAL + " with " + AUTH
-                        + "=basic");
+                URI_KEY + " must not contain credentials because its value is not hidden. Put them in " + CREDENTIAL
+                        + " and set " + AUTH + "=basic");
         return given;
     }
 
@@ -165,7 +174,10 @@ public final class CatalogKeys {
         Map<String, String> properties = new TreeMap<>();
         for (String one : text.split(",", -1)) {
             int end = one.indexOf('=');
-            require(one.isBlank() || end > 0, PROPERTIES + " must be a list as in scope=catalog,prefix=main");
+            require(
+                    one.isBlank() || end > 0,
+                    PROPERTIES
+                            + " must be a comma-separated list of key=value pairs, such as scope=catalog,prefix=main");
             if (end > 0) {
                 properties.put(
                         one.substring(0, end).strip(), one.substring(end + 1).strip());

@@ -40,7 +40,7 @@ final class ConfigVariables {
                     .originals()
                     .forEach((key, value) -> resolved.put(key, value.toString()));
         } catch (KafkaException e) {
-            throw new FreshetException(ErrorKind.INVALID, "Configuration refused: " + e.getMessage(), e);
+            throw new FreshetException(ErrorKind.INVALID, "Invalid configuration: " + e.getMessage(), e);
         }
         resolved.keySet().removeIf(key -> key.startsWith(PROVIDERS));
         resolved.forEach((key, value) -> requireComplete(key, value, providers));
@@ -54,8 +54,9 @@ final class ConfigVariables {
             if (providers.contains(left.group(1))) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        "Configuration refused: " + key + " asks for " + left.group()
-                                + ", which is not there, or its provider has no " + PROVIDERS + "." + left.group(1)
+                        "Invalid configuration: " + key + " refers to " + left.group()
+                                + ", which cannot be resolved. Either the value does not exist or its provider"
+                                + " is not configured with " + PROVIDERS + "." + left.group(1)
                                 + ".class");
             }
         }

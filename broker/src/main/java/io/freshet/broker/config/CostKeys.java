@@ -22,43 +22,53 @@ public final class CostKeys {
 
     static ConfigDef addTo(ConfigDef definition) {
         return definition
-                .define(CURRENCY, STRING, "USD", LOW, "What the prices of cost.price. are in. Only shown.")
+                .define(CURRENCY, STRING, "USD", LOW, "The currency of the cost.price.* values. Used for display only.")
                 .define(
                         AS_OF,
                         STRING,
                         "Amazon S3 Standard in us-east-1, September 2026",
                         LOW,
-                        "What the prices of cost.price. are those of, and of when. Only shown: change it with them.")
-                .define(STORAGE, DOUBLE, 0.023, atLeast(0), LOW, "Price of a GB (2^30 bytes) in the store for a month.")
+                        "The source and date of the cost.price.* values. Used for display only; update it when you"
+                                + " change the prices.")
+                .define(
+                        STORAGE,
+                        DOUBLE,
+                        0.023,
+                        atLeast(0),
+                        LOW,
+                        "The price of storing one GB (2^30 bytes) in the object store for one month.")
                 .define(
                         WRITES,
                         DOUBLE,
                         0.005,
                         atLeast(0),
                         LOW,
-                        "Price of a thousand requests to the store that write or list.")
-                .define(READS, DOUBLE, 0.0004, atLeast(0), LOW, "Price of a thousand requests to the store that read.")
+                        "The price of 1,000 write or list requests to the object store.")
+                .define(READS, DOUBLE, 0.0004, atLeast(0), LOW, "The price of 1,000 read requests to the object store.")
                 .define(
                         WRITTEN,
                         DOUBLE,
                         0.0,
                         atLeast(0),
                         LOW,
-                        "Price of a GB sent to the store: 0.0032 for S3 Express, or what a NAT gateway on the way takes.")
+                        "The price of transferring one GB to the object store, for example 0.0032 for S3 Express, or"
+                                + " the charge of a NAT gateway.")
                 .define(
                         READ,
                         DOUBLE,
                         0.0,
                         atLeast(0),
                         LOW,
-                        "Price of a GB that the store sends: 0.0006 for S3 Express, or what a NAT gateway on the way takes.")
+                        "The price of transferring one GB from the object store, for example 0.0006 for S3 Express,"
+                                + " or the charge of a NAT gateway.")
                 .define(
                         ZONES,
                         DOUBLE,
                         0.02,
                         atLeast(0),
                         LOW,
-                        "Price of a GB between availability zones, both ends together.");
+                        "The price of transferring one GB between availability zones, including the charges on both"
+                                + " sides.");
     }
 
     private CostKeys() {}

@@ -10,13 +10,13 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 final class FileNotes {
     private static final Map<String, String> UNSERVED = Map.of(
             "create.topic.policy.class.name",
-            "no plug-ins are loaded; ACLs say who may create which topics",
+            "plugins are not loaded; use ACLs to control who can create topics",
             "alter.config.policy.class.name",
-            "no plug-ins are loaded; ACLs say who may change which settings",
+            "plugins are not loaded; use ACLs to control who can alter configurations",
             "client.quota.callback.class",
-            "no plug-ins are loaded",
+            "plugins are not loaded",
             "metric.reporters",
-            "no plug-ins are loaded; metrics are at http.listener under /metrics");
+            "plugins are not loaded; metrics are served at /metrics on http.listener");
 
     private FileNotes() {}
 
@@ -31,31 +31,33 @@ final class FileNotes {
             AuthorizerSettings.KEYS.stream()
                     .filter(values::containsKey)
                     .sorted()
-                    .forEach(
-                            key -> notes.add(key + " has no effect without authorizer.class.name: every client that can"
-                                    + " connect may do everything"));
+                    .forEach(key -> notes.add(
+                            key + " has no effect without authorizer.class.name: every client that can connect is"
+                                    + " allowed to perform all operations"));
         }
         if (!kafka.keepsShareState()) {
             notes.add(ShareGroupConfig.SHARE_GROUP_PERSISTER_CLASS_NAME_CONFIG
-                    + " is empty: share groups forget what was acknowledged whenever a partition moves; leave it out");
+                    + " is empty, so share groups lose their acknowledgements whenever a partition moves."
+                    + " Remove this setting.");
         }
         if (values.getOrDefault("controlled.shutdown.enable", "").equalsIgnoreCase("false")) {
-            notes.add(
-                    "controlled.shutdown.enable has no effect: set controlled.shutdown.timeout.ms=0 to stop without moving partitions");
+            notes.add("controlled.shutdown.enable has no effect: set controlled.shutdown.timeout.ms=0 to shut down"
+                    + " without moving partitions");
         }
         List<String> folders = kafka.logDirs();
         if (folders.size() > 1) {
-            notes.add("log.dirs names " + folders.size() + " folders; everything local is kept in the first, "
-                    + folders.get(0) + ", since records live in the object store");
+            notes.add("log.dirs lists " + folders.size() + " directories, but only the first, " + folders.get(0)
+                    + ", is used for local data because records are stored in the object store");
         }
         if (values.getOrDefault("remote.log.storage.system.enable", "").equalsIgnoreCase("true")) {
-            notes.add(
-                    "remote.log.storage.system.enable has no effect: all records live in the object store at storage.uri");
+            notes.add("remote.log.storage.system.enable has no effect: all records are stored in the object store at"
+                    + " storage.uri");
         }
         String advertised = values.getOrDefault("advertised.listeners", "");
         if (advertised.contains("://0.0.0.0:") || advertised.contains("://[::]:")) {
             notes.add("advertised.listeners=" + advertised
-                    + " names no address that clients can reach; they are told this" + " machine's name instead");
+                    + " contains no address that clients can reach; this machine's host name is advertised"
+                    + " instead");
         }
         return notes;
     }

@@ -8,9 +8,10 @@ import java.util.Optional;
 
 /** Keys that files of Kafka 3 have and Kafka 4 does not know any more, and what to do about them. */
 final class FormerKeys {
-    private static final String NO_ZOOKEEPER = "remove it; metadata lives in the Raft quorum (process.roles, node.id)";
-    private static final String ONE_FORMAT = "remove it; record format v2 is the only one";
-    private static final String IN_METADATA = "remove it; the feature levels are kept in the metadata";
+    private static final String NO_ZOOKEEPER =
+            "remove it; metadata is stored in the Raft quorum (process.roles, node.id)";
+    private static final String ONE_FORMAT = "remove it; only record format v2 is supported";
+    private static final String IN_METADATA = "remove it; feature levels are stored in the cluster metadata";
     private static final String NOT_NEEDED = "remove it";
 
     private static final Map<String, String> ADVICE = Map.ofEntries(
@@ -44,9 +45,9 @@ final class FormerKeys {
         if (!hasRoles && values.containsKey("zookeeper.connect")) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "This is the configuration of a Kafka with ZooKeeper. Metadata lives in a Raft quorum here: set"
-                            + " process.roles, node.id, controller.listener.names and controller.quorum.bootstrap.servers"
-                            + " as in config/server.properties");
+                    "This configuration is for Kafka with ZooKeeper, but Freshet stores metadata in a Raft quorum."
+                            + " Set process.roles, node.id, controller.listener.names and"
+                            + " controller.quorum.bootstrap.servers as shown in config/server.properties.");
         }
     }
 

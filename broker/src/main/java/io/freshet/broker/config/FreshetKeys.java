@@ -58,206 +58,215 @@ public final class FreshetKeys {
                     STRING,
                     "",
                     HIGH,
-                    "Where objects live: file:///path, or s3://bucket?endpoint=…&region=…&pathStyle=true. Empty: the"
-                            + " folder 'objects' in the first log directory. All brokers of a cluster name the same"
-                            + " store.")
+                    "The URI of the object store: file:///path, or s3://bucket?endpoint=…&region=…&pathStyle=true."
+                            + " If empty, the directory 'objects' in the first log directory is used. All brokers"
+                            + " in a cluster must use the same store.")
             .define(
                     STORAGE_UPLOAD_BYTES,
                     LONG,
                     64 * MIB,
                     atLeast(64 * 1024),
                     MEDIUM,
-                    "Bytes in the WAL that are not yet in objects at which an upload begins.")
+                    "An upload starts when this many bytes in the WAL have not yet been uploaded to the object store.")
             .define(
                     STORAGE_UPLOAD_INTERVAL_MS,
                     LONG,
                     60_000L,
                     atLeast(100),
                     MEDIUM,
-                    "Age in ms of the oldest such byte at which an upload begins.")
+                    "An upload starts when the oldest WAL data that has not yet been uploaded reaches this age, in"
+                            + " milliseconds.")
             .define(
                     STORAGE_BLOCK_BYTES,
                     INT,
                     (int) MIB,
                     atLeast(4096),
                     LOW,
-                    "Target size in bytes of a data block: the unit of reads from objects and of the block cache.")
+                    "The target size of a data block, in bytes. A block is the unit of object reads and of the block"
+                            + " cache.")
             .define(
                     STORAGE_DELETE_GRACE_MS,
                     LONG,
                     60_000L,
                     atLeast(0),
                     LOW,
-                    "Time in ms between the moment an object is not needed any more and its deletion.")
+                    "The time to wait before deleting an object that is no longer needed, in milliseconds.")
             .define(
                     STORAGE_ORPHAN_GRACE_MS,
                     LONG,
                     3_600_000L,
                     atLeast(60_000),
                     LOW,
-                    "Least age in ms of an object that the metadata does not know before it is deleted. An upload may"
-                            + " be committed until half of it is over, and such a command may take another 24 s.")
+                    "The minimum age, in milliseconds, at which an orphaned object (one that the metadata does not"
+                            + " reference) is deleted. An upload can be committed during the first half of this"
+                            + " period, and the commit can take another 24 s.")
             .define(
                     STORAGE_COMPACTION_ENABLE,
                     BOOLEAN,
                     true,
                     LOW,
-                    "Whether this broker may rewrite small objects into large ones; one broker of a cluster does it at"
-                            + " a time.")
+                    "Whether this broker may run object compaction, which merges small objects into large ones. Only"
+                            + " one broker in a cluster runs it at a time.")
             .define(
                     STORAGE_COMPACTION_INTERVAL_MS,
                     LONG,
                     30_000L,
                     atLeast(100),
                     LOW,
-                    "Pause in ms, with jitter, between two looks for objects to rewrite.")
+                    "The interval between checks for objects to compact, in milliseconds. Jitter is applied.")
             .define(
                     STORAGE_COMPACTION_BYTES_PER_SECOND,
                     LONG,
                     64 * MIB,
                     atLeast(64 * 1024),
                     MEDIUM,
-                    "Upper bound in bytes per second of what rewriting reads from the object store.")
+                    "The maximum rate at which object compaction reads from the object store, in bytes per second.")
             .define(
                     STORAGE_COMPACTION_MEMORY_BYTES,
                     LONG,
                     64 * MIB,
                     atLeast(MIB),
                     LOW,
-                    "Memory in bytes for objects that are being rewritten.")
+                    "The memory available for objects that are being compacted, in bytes.")
             .define(
                     STORAGE_COMPACTION_MAX_WRITE_AMPLIFICATION,
                     DOUBLE,
                     3.0,
                     atLeast(0.1),
                     LOW,
-                    "Bytes that may be rewritten for each byte that arrived.")
+                    "The maximum number of bytes that object compaction may rewrite for each byte ingested.")
             .define(
                     CACHE_TAIL_BYTES,
                     LONG,
                     832 * MIB,
                     atLeast(16 * MIB),
                     MEDIUM,
-                    "Memory in bytes for acknowledged records that have not left the tail cache. "
-                            + "At least the capacities of all WAL lanes plus storage.upload.bytes.")
+                    "The size of the tail cache, which keeps recently acknowledged records in memory, in bytes. Must"
+                            + " be at least the total capacity of all WAL lanes plus storage.upload.bytes.")
             .define(
                     CACHE_BLOCK_BYTES,
                     LONG,
                     512 * MIB,
                     atLeast(16 * MIB),
                     MEDIUM,
-                    "Direct memory in bytes for blocks read back from objects, shared by all readers.")
+                    "The size of the block cache, in bytes of direct memory. It holds blocks read from the object"
+                            + " store and is shared by all readers.")
             .define(
                     CACHE_DISK_PATH,
                     STRING,
                     "",
                     LOW,
-                    "File on a local disk for blocks read back from objects that have left memory. It is emptied at"
-                            + " each start, may be lost at any time, and is best kept off the disk of the write-ahead log."
-                            + " Empty: no such cache.")
+                    "The file on a local disk that caches blocks evicted from the block cache. The file is cleared"
+                            + " at startup and can be lost at any time without harm. Avoid placing it on the same"
+                            + " disk as the WAL. If empty, the disk cache is disabled.")
             .define(
                     CACHE_DISK_BYTES,
                     LONG,
                     0L,
                     atLeast(0),
                     LOW,
-                    "Greatest size in bytes of that file. 0: no such cache.")
+                    "The maximum size of the disk cache file (cache.disk.path), in bytes. If 0, the disk cache is"
+                            + " disabled.")
             .define(
                     WAL_PATH,
                     STRING,
                     "",
                     MEDIUM,
-                    "File or raw device of the block write-ahead log. Empty: the one that wal.takeover.path names, or"
-                            + " else 'wal/block.wal' in the first log directory.")
+                    "The file or raw device of the block WAL. If empty, the path derived from wal.takeover.path is"
+                            + " used if that is set, and otherwise 'wal/block.wal' in the first log directory.")
             .define(
                     WAL_CAPACITY_BYTES,
                     LONG,
                     512 * MIB,
                     atLeast(16 * MIB),
                     MEDIUM,
-                    "Size in bytes of the block write-ahead log, allocated at the first start.")
+                    "The size of the block WAL, in bytes. The space is allocated at the first startup.")
             .define(
                     METADATA_MIRROR,
                     STRING,
                     "async",
                     in("sync", "async", "off"),
                     MEDIUM,
-                    "Copy of the metadata log in the object store. sync: a change is answered and takes effect only"
-                            + " when it is there, so an empty directory is restored from it at the start. async: written"
-                            + " some seconds later, a backup against the loss of the directory. off: none.")
+                    "How the metadata log is mirrored to the object store. sync: a change is acknowledged and takes"
+                            + " effect only after it is mirrored, so a node with an empty directory is restored"
+                            + " from the mirror at startup. async: changes are mirrored a few seconds later, as a"
+                            + " backup in case the directory is lost. off: the log is not mirrored.")
             .define(
                     HTTP_LISTENER,
                     STRING,
                     "127.0.0.1:8080",
                     MEDIUM,
-                    "host:port of the console, /livez, /readyz and /metrics. https://host:port speaks TLS, with the keys"
-                            + " of listener.name.http.ssl.keystore.location or else ssl.keystore.location. Port 0 picks a"
-                            + " free one; empty switches it off.")
+                    "The host:port that serves the console, /livez, /readyz and /metrics. Use https://host:port to"
+                            + " enable TLS with the keystore in listener.name.http.ssl.keystore.location or, if"
+                            + " that is not set, ssl.keystore.location. Port 0 selects a free port. If empty, the"
+                            + " HTTP listener is disabled.")
             .define(
                     HTTP_LOGIN,
                     STRING,
                     "auto",
                     ConfigDef.ValidString.in("auto", "all", "none"),
                     MEDIUM,
-                    "Who logs in at the HTTP listener, as a Kafka user. auto: whoever wants to see more than health"
-                            + " and metrics, if a listener of this broker has SASL by PLAIN or SCRAM. all: who reads"
-                            + " metrics, too. none: nobody; then the console changes nothing, and shows records only if"
-                            + " there is no authorizer.")
+                    "Which HTTP requests must authenticate as a Kafka user. auto: all requests except health checks"
+                            + " and metrics, provided that a listener of this broker enables SASL PLAIN or SCRAM."
+                            + " all: metrics requests as well. none: no requests; the console is then read-only,"
+                            + " and it shows records only if no authorizer is configured.")
             .define(
                     CONSOLE_SCHEMA_REGISTRY,
                     PASSWORD,
                     "",
                     MEDIUM,
-                    "Address of a schema registry with Confluent's API, by which the console reads messages of topics"
-                            + " that name none by table.schema.registry.")
+                    "The URL of a Confluent-compatible schema registry. The console uses it to decode messages in"
+                            + " topics that do not set table.schema.registry.")
             .define(
                     TABLE_WAREHOUSE_URI,
                     STRING,
                     "",
                     MEDIUM,
-                    "Where the tables of topics lie, below tables/: a store as in storage.uri. Empty: there. All"
-                            + " brokers of a cluster name the same one.")
+                    "The object store that holds tables, under the prefix tables/. The format is the same as for"
+                            + " storage.uri. If empty, storage.uri is used. Must be the same on all brokers.")
             .define(
                     TABLE_WRITER_PROCESS,
                     BOOLEAN,
                     true,
                     MEDIUM,
-                    "Whether tables are written by a second process, which gets only the CPU that others leave. If"
-                            + " false they share the broker's heap and priority: that takes less memory, and slows clients.")
+                    "Whether tables are written by a separate low-priority process that uses only spare CPU. If"
+                            + " false, table writers share the broker's heap and priority, which uses less memory"
+                            + " but slows down clients.")
             .define(
                     TABLE_MAINTENANCE_INTERVAL_MS,
                     LONG,
                     3_600_000L,
                     ConfigDef.Range.between(1_000L, 30 * 86_400_000L),
                     LOW,
-                    "Mean time in ms after which a table's small files are joined again, its old snapshots expire and"
-                            + " files that nobody knows are deleted.")
+                    "The average interval between table maintenance runs, in milliseconds. Maintenance compacts"
+                            + " small files, expires old snapshots and deletes orphaned files.")
             .define(
                     TABLE_CATALOG_ACCESS,
                     STRING,
                     "auto",
                     ConfigDef.ValidString.in("auto", "read", "write"),
                     MEDIUM,
-                    "What may be done with the catalog of tables at the HTTP listener: read or write. auto: write if"
-                            + " users log in there, each as its rights allow, or if the listener is for this machine only;"
-                            + " else read.")
+                    "The access allowed to the table catalog on the HTTP listener: read, write or auto. auto allows"
+                            + " writes if the listener authenticates users (subject to their ACLs) or is bound to a"
+                            + " loopback address, and is read-only otherwise.")
             .define(
                     CONTROLLED_SHUTDOWN_TIMEOUT_MS,
                     LONG,
                     30_000,
                     atLeast(0),
                     MEDIUM,
-                    "How long a broker that is told to stop waits until others lead its partitions. It does not wait"
-                            + " if there is no other broker, nor when the cluster has not answered it for a session. 0: it"
-                            + " just stops.")
+                    "The maximum time that a broker waits during a controlled shutdown for other brokers to take"
+                            + " over its partitions, in milliseconds. The broker does not wait if there is no other"
+                            + " broker or if the controller has not responded for a full session timeout. If 0, the"
+                            + " broker shuts down without moving partitions.")
             .define(
                     BROKER_DRAINED,
                     BOOLEAN,
                     false,
                     LOW,
-                    "Whether the broker is to lead nothing: its partitions move to other brokers, and it gets no new"
-                            + " ones. Set it while the cluster runs, for one broker (freshet broker drain, or"
-                            + " kafka-configs.sh --entity-type brokers); in a configuration file it has no effect.");
+                    "Whether the broker is drained: its partitions move to other brokers and it is assigned no new"
+                            + " ones. This is a dynamic per-broker configuration (freshet broker drain, or"
+                            + " kafka-configs.sh --entity-type brokers); it has no effect in a configuration file.");
 
     private FreshetKeys() {}
 }

@@ -59,20 +59,21 @@ final class KeyCheck {
             Optional<String> former = FormerKeys.advice(key);
             Optional<String> near = nearest(key, known);
             if (former.isPresent()) {
-                notes.add("'" + key + "' is of an older Kafka and has no effect: " + former.get());
+                notes.add("'" + key + "' belongs to an older Kafka version and has no effect: " + former.get());
             } else if (near.isPresent()) {
                 complaints.add("'" + key + "' is not a configuration key; did you mean '" + near.get() + "'?");
             } else if (OWN_PREFIXES.stream().anyMatch(key::startsWith)) {
-                complaints.add("'" + key + "' is not a configuration key; docs/reference/configuration.md lists those there are");
+                complaints.add("'" + key
+                        + "' is not a configuration key; see docs/reference/configuration.md for the valid keys");
             } else {
                 foreign.add(key);
             }
         }
         if (!complaints.isEmpty()) {
-            throw new FreshetException(ErrorKind.INVALID, "Configuration refused: " + String.join("; ", complaints));
+            throw new FreshetException(ErrorKind.INVALID, "Invalid configuration: " + String.join("; ", complaints));
         }
         if (!foreign.isEmpty()) {
-            notes.add("No part of this server reads " + String.join(", ", foreign));
+            notes.add("Ignoring unknown configuration keys: " + String.join(", ", foreign));
         }
         return notes;
     }
@@ -81,14 +82,14 @@ final class KeyCheck {
     private static Optional<String> checkOfListener(String key, Matcher parts, Set<String> known) {
         String listener = parts.group(1);
         if (!listener.equals(listener.toLowerCase(Locale.ROOT))) {
-            return Optional.of("'" + key + "' would be passed over: write the listener's name in small letters, '"
+            return Optional.of("'" + key + "' would be ignored; write the listener name in lowercase: '"
                     + listener.toLowerCase(Locale.ROOT) + "'");
         }
         String name = parts.group(2);
         return known.contains(name)
                 ? Optional.empty()
                 : nearest(name, known)
-                        .map(near -> "'" + key + "' ends in no configuration key; did you mean '"
+                        .map(near -> "'" + key + "' does not end in a known configuration key; did you mean '"
                                 + key.substring(0, parts.start(2)) + near + "'?");
     }
 

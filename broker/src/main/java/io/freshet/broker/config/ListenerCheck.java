@@ -30,20 +30,22 @@ final class ListenerCheck {
             Matcher parts = LISTENER.matcher(listener.trim());
             if (!parts.matches()) {
                 throw invalid(
-                        key + " has '" + listener + "', which is not NAME://host:port, as in PLAINTEXT://localhost:9092"
-                                + (listener.contains(";") ? "; separate listeners by commas" : ""));
+                        key + " contains '" + listener + "', which is not in the format NAME://host:port (for example,"
+                                + " PLAINTEXT://localhost:9092)"
+                                + (listener.contains(";") ? "; separate listeners with commas" : ""));
             }
             if (parts.group(2).equals("*")) {
-                throw invalid(key + " has '" + listener + "': for all addresses of this machine write " + parts.group(1)
+                throw invalid(key + " contains '" + listener + "'; to bind to all interfaces, use " + parts.group(1)
                         + "://:" + parts.group(3));
             }
             checkPort(key, listener, parts.group(3));
             String name = parts.group(1).toUpperCase(Locale.ROOT);
             if (!names.contains(name)) {
-                throw invalid(key + " names the listener " + name + ", of which no protocol is known; "
+                throw invalid(key + " contains the listener " + name + ", which has no security protocol defined; "
                         + KeyCheck.nearest(name, names)
                                 .map(near -> "did you mean " + near + "?")
-                                .orElse("add " + name + ":PLAINTEXT to listener.security.protocol.map, which has "
+                                .orElse("add " + name
+                                        + ":PLAINTEXT to listener.security.protocol.map, which currently defines "
                                         + new TreeSet<>(names)));
             }
         }
@@ -58,7 +60,8 @@ final class ListenerCheck {
         Matcher parts = ADDRESS.matcher(address);
         if (!parts.matches() || parts.group(1).contains("/")) {
             throw invalid(key + "=" + address
-                    + " is not host:port, such as 127.0.0.1:8080, or :8080 for all addresses of" + " this machine");
+                    + " is not in the format host:port (for example, 127.0.0.1:8080, or :8080 to bind to all"
+                    + " interfaces)");
         }
         checkPort(key, address, parts.group(2));
         boolean isAny = parts.group(1).isEmpty() || parts.group(1).equals("*");
@@ -67,7 +70,7 @@ final class ListenerCheck {
 
     private static void checkPort(String key, String address, String port) {
         if (port.length() > 5 || Integer.parseInt(port) > MAX_PORT) {
-            throw invalid(key + " has '" + address + "': a port is at most " + MAX_PORT);
+            throw invalid(key + " contains '" + address + "', but the maximum port number is " + MAX_PORT);
         }
     }
 

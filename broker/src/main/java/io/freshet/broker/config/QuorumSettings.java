@@ -90,8 +90,8 @@ public record QuorumSettings(
         boolean isBound = own.isPresent() && own.get().port() != 0;
         if (isController && !isBound && !isBroker) {
             throw invalid(
-                    "The controller listener of a node that is controller only must have a port other than 0, since the"
-                            + " other nodes of the quorum must know it");
+                    "The controller listener of a controller-only node must not use port 0 because the other nodes"
+                            + " in the quorum must know its port");
         }
         return new QuorumSettings(
                 isBroker,
@@ -125,7 +125,7 @@ public record QuorumSettings(
     private static Set<String> roles(KafkaSettings kafka) {
         Set<String> roles = new TreeSet<>(kafka.getList("process.roles"));
         if (roles.isEmpty()) {
-            throw invalid("process.roles must be set: to broker,controller for a node that does both");
+            throw invalid("process.roles must be set. Use broker,controller for a combined node.");
         }
         return roles;
     }
@@ -134,9 +134,9 @@ public record QuorumSettings(
         for (String key : List.of(
                 KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG, KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG)) {
             if (kafka.getInt(key) < 1) {
-                throw invalid(
-                        key + "=" + kafka.getInt(key) + " would end every broker's session at once: give a time in ms"
-                                + " of 1 or more, or leave it out");
+                throw invalid(key + "=" + kafka.getInt(key)
+                        + " would expire every broker session immediately. Set it to at least 1 ms, or remove"
+                        + " it.");
             }
         }
     }
@@ -152,10 +152,11 @@ public record QuorumSettings(
                 .toList();
         boolean isAmong = voters.stream().anyMatch(voter -> voter.nodeId() == kafka.nodeId());
         if (!voters.isEmpty() && isAmong != isController) {
-            throw invalid(
-                    "controller.quorum.voters=" + String.join(",", given) + (isAmong ? " names" : " does not name")
-                            + " node " + kafka.nodeId() + ", whose process.roles " + (isController ? "have" : "lack")
-                            + " controller: correct one of the three");
+            throw invalid("controller.quorum.voters=" + String.join(",", given)
+                    + (isAmong ? " includes" : " does not include")
+                    + " node " + kafka.nodeId() + ", but its process.roles "
+                    + (isController ? "includes" : "does not include")
+                    + " controller. Correct controller.quorum.voters, node.id or process.roles.");
         }
         return voters;
     }
@@ -176,7 +177,7 @@ public record QuorumSettings(
         try {
             QuorumConfig.parseBootstrapServers(servers);
         } catch (ConfigException e) {
-            throw invalid("controller.quorum.bootstrap.servers cannot be understood: " + e.getMessage());
+            throw invalid("Failed to parse controller.quorum.bootstrap.servers: " + e.getMessage());
         }
         return servers;
     }

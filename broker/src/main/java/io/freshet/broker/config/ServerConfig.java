@@ -65,10 +65,10 @@ public final class ServerConfig {
             this.kafka = new KafkaSettings(values);
             TopicDefaults.check(List.of(values));
         } catch (ConfigException e) {
-            throw new FreshetException(ErrorKind.INVALID, "Configuration refused: " + e.getMessage(), e);
+            throw new FreshetException(ErrorKind.INVALID, "Invalid configuration: " + e.getMessage(), e);
         }
         if (kafka.nodeId() < 0) {
-            throw new FreshetException(ErrorKind.INVALID, "node.id must be set to a number of 0 or more");
+            throw new FreshetException(ErrorKind.INVALID, "node.id must be set to a non-negative integer");
         }
         this.quorum = QuorumSettings.of(
                 kafka,
@@ -128,22 +128,24 @@ public final class ServerConfig {
         if (!configured.contains(WalKeys.TAKEOVER_BROKER)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    configured + " does not say where the id of a broker comes: put " + WalKeys.TAKEOVER_BROKER
-                            + " into it, as in /wals/{broker}.wal");
+                    configured + " has no placeholder for the broker id. Add " + WalKeys.TAKEOVER_BROKER
+                            + " to the path, for example /wals/{broker}.wal.");
         }
         if (wal.runs(WalKeys.BLOCK) && !own.get().equals(walPath())) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Others would look for this broker's block WAL in " + own.get() + " (" + configured
-                            + "), and it writes to " + walPath() + ": leave " + FreshetKeys.WAL_PATH + " out");
+                    "Other brokers would look for this broker's block WAL at " + own.get() + " (" + configured
+                            + "), but this broker writes it to " + walPath() + ". Remove " + FreshetKeys.WAL_PATH
+                            + " from the configuration.");
         }
         long graceMs = kafka.getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS);
         if (graceMs < LEAST_TAKEOVER_GRACE_MS) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     FreshetKeys.STORAGE_ORPHAN_GRACE_MS + "=" + graceMs
-                            + " leaves no time to bring in others' WALs, as " + configured + " asks for: raise it to "
-                            + LEAST_TAKEOVER_GRACE_MS + " or more");
+                            + " is too short to recover the WALs of other brokers, which " + configured
+                            + " enables. Increase it to at least "
+                            + LEAST_TAKEOVER_GRACE_MS + ".");
         }
     }
 
@@ -151,7 +153,8 @@ public final class ServerConfig {
         if (quorum.isBroker() && clientListeners().isEmpty()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "listeners names no listener for clients; set listeners=PLAINTEXT://localhost:9092");
+                    "listeners contains no client listener. Add one, for example"
+                            + " listeners=PLAINTEXT://localhost:9092.");
         }
         if (quorum.isBroker()) {
             brokerPeers();
@@ -171,7 +174,7 @@ public final class ServerConfig {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     INTER_BROKER_LISTENER + "=" + wanted
-                            + " is none of the listeners for clients and brokers; name one of "
+                            + " is not one of the broker listeners. It must be one of "
                             + listeners.stream().map(Endpoint::listener).toList());
         }
         return new PeerListener(
@@ -354,7 +357,7 @@ public final class ServerConfig {
             return org.apache.kafka.server.config.AbstractKafkaConfig.listenerListToEndPoints(
                     kafka.getList(key), protocols);
         } catch (IllegalArgumentException | ConfigException e) {
-            throw new FreshetException(ErrorKind.INVALID, key + " cannot be understood: " + e.getMessage(), e);
+            throw new FreshetException(ErrorKind.INVALID, key + " cannot be parsed: " + e.getMessage(), e);
         }
     }
 

@@ -37,86 +37,110 @@ public final class TableKeys {
 
     /** What topics may set; the module that makes tables checks the values. */
     public static final ConfigDef TOPIC_CONFIG_DEF = new ConfigDef()
-            .define(ENABLE, BOOLEAN, false, MEDIUM, "Whether the topic is an Iceberg table too.")
-            .define("table.namespace", STRING, "topics", LOW, "Namespace of the table.")
+            .define(ENABLE, BOOLEAN, false, MEDIUM, "Whether the topic is also published as an Iceberg table.")
+            .define("table.namespace", STRING, "topics", LOW, "The namespace of the table.")
             .define(
                     "table.name",
                     STRING,
                     "",
                     LOW,
-                    "Name of the table. Empty: that of the topic, with an underscore for each dot.")
+                    "The name of the table. If empty, the topic name is used, with each dot replaced by an"
+                            + " underscore.")
             .define(
                     "table.key.format",
                     STRING,
                     "raw",
                     MEDIUM,
-                    "What record keys are: raw, string, json, avro, protobuf or jsonschema.")
-            .define("table.value.format", STRING, "raw", MEDIUM, "The same for values.")
-            .define("table.lag.ms", LONG, 60_000L, MEDIUM, "New records are rows after about this time in ms.")
+                    "The format of record keys: raw, string, json, avro, protobuf or jsonschema.")
+            .define(
+                    "table.value.format",
+                    STRING,
+                    "raw",
+                    MEDIUM,
+                    "The format of record values: raw, string, json, avro, protobuf or jsonschema.")
+            .define(
+                    "table.lag.ms",
+                    LONG,
+                    60_000L,
+                    MEDIUM,
+                    "The target delay before new records are visible in the table, in milliseconds.")
             .define(
                     "table.errors",
                     STRING,
                     "table",
                     MEDIUM,
-                    "What becomes of a record that does not fit: table (it goes to a table of dead letters), skip, or"
-                            + " halt.")
+                    "How to handle a record that cannot be converted to a row: table (write it to a dead-letter"
+                            + " table), skip or halt.")
             .define(
                     RETENTION_GUARD,
                     BOOLEAN,
                     true,
                     MEDIUM,
-                    "Whether retention keeps records until they are rows. Without it, records that were deleted before"
-                            + " are passed over.")
+                    "Whether retention keeps records until they are published to the table. If false, records that"
+                            + " are deleted before they are published are skipped.")
             .define(
                     "table.mode",
                     STRING,
                     "append",
                     MEDIUM,
-                    "append: each record is a row. upsert: a record replaces the row that has its key.")
+                    "The write mode. append: each record adds a row. upsert: a record replaces the row with the same"
+                            + " key.")
             .define(
                     "table.key.columns",
                     STRING,
                     "",
                     LOW,
-                    "With upsert, columns that tell rows apart. Empty: the record's key.")
-            .define("table.envelope", STRING, "none", LOW, "What is around a record's fields: none or debezium.")
+                    "The columns that identify a row in upsert mode. If empty, the record key is used.")
+            .define(
+                    "table.envelope",
+                    STRING,
+                    "none",
+                    LOW,
+                    "The envelope that wraps the fields of a record: none or debezium.")
             .define(
                     "table.partition.by",
                     STRING,
                     "",
                     MEDIUM,
-                    "Partitions of the table, such as day(created), bucket(16, id).")
-            .define("table.sort.by", STRING, "", LOW, "How rows are sorted within a file, such as created desc, id.")
-            .define(SCHEMA_REGISTRY, PASSWORD, "", MEDIUM, "Address of a schema registry with Confluent's API.")
+                    "The partition spec of the table, for example day(created), bucket(16, id).")
+            .define(
+                    "table.sort.by",
+                    STRING,
+                    "",
+                    LOW,
+                    "The sort order of rows within a data file, for example created desc, id.")
+            .define(SCHEMA_REGISTRY, PASSWORD, "", MEDIUM, "The URL of a Confluent-compatible schema registry.")
             .define(
                     "table.schema.subject",
                     STRING,
                     "",
                     LOW,
-                    "Subject whose latest schema all values have. Empty: each record begins with the id of its own.")
+                    "The subject whose latest schema is used for all record values. If empty, each record must start"
+                            + " with its own schema id.")
             .define(
                     SCHEMA_POLICY,
                     STRING,
                     "none",
                     MEDIUM,
-                    "What brokers want of records that are produced, whether the topic is a table or not: none; id: each"
-                            + " names a schema that the registry has for TOPIC-value (and keys, for TOPIC-key); full: it"
-                            + " can be read by it, too.")
+                    "How brokers validate produced records, whether or not the topic has a table. none: no"
+                            + " validation. id: each record must reference a schema that is registered under"
+                            + " TOPIC-value (TOPIC-key for keys). full: each record must also be decodable with"
+                            + " that schema.")
             .define(
                     PAUSE,
                     STRING,
                     "",
                     LOW,
-                    "Not empty: brokers leave the table as it is, and this says since when and why. freshet table"
-                            + " pause sets it.")
+                    "If not empty, the table is paused and brokers do not modify it. The value records when and why"
+                            + " it was paused. Set by freshet table pause.")
             .define(
                     BROKERS,
                     STRING,
                     "",
                     LOW,
-                    "Brokers of which one writes the table, such as 4,5. Empty, or while none of them runs: the leader of"
-                            + " partition 0.")
-            .define("table.format.version", INT, 2, LOW, "Version of Iceberg's format: 2 or 3.");
+                    "The ids of the brokers that may write the table, for example 4,5; one of them is chosen. If"
+                            + " empty, or if none of them is running, the leader of partition 0 writes the table.")
+            .define("table.format.version", INT, 2, LOW, "The Iceberg format version: 2 or 3.");
 
     /** What the names of AutoMQ are called here, with values made the same. */
     private static final Map<String, Alias> ALIASES = Map.of(
@@ -183,7 +207,7 @@ public final class TableKeys {
         settings.forEach((name, value) -> {
             ConfigDef.ConfigKey key = TOPIC_CONFIG_DEF.configKeys().get(name);
             if (key == null) {
-                throw new InvalidConfigurationException("'" + name + "' is no configuration of tables"
+                throw new InvalidConfigurationException("'" + name + "' is not a table configuration"
                         + nearest(name)
                                 .map(near -> "; did you mean '" + near + "'?")
                                 .orElse(""));
@@ -209,7 +233,7 @@ public final class TableKeys {
                     .toList();
         } catch (NumberFormatException e) {
             throw new ConfigException(
-                    BROKERS, value, "give ids of brokers, such as 4,5; freshet broker list shows them");
+                    BROKERS, value, "expected a list of broker ids, such as 4,5 (see freshet broker list)");
         }
     }
 }

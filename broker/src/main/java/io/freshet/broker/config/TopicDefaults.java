@@ -89,9 +89,9 @@ public final class TopicDefaults {
             boolean isNoTime = topicName.equals(TopicConfig.RETENTION_MS_CONFIG)
                     && topicValue.trim().equals("0");
             if (isNoTime) {
-                throw new ConfigException(
-                        name + "=" + value + " would delete every record at once: use -1 to keep records"
-                                + " for ever, or a time of 1 or more");
+                throw new ConfigException(name + "=" + value
+                        + " would delete every record immediately. Use -1 to retain records forever, or a"
+                        + " value of at least 1.");
             }
             ConfigDef.ConfigKey key = TOPIC_KEYS.get(topicName);
             if (key == null) {
@@ -103,7 +103,7 @@ public final class TopicDefaults {
                     key.validator.ensureValid(topicName, parsed);
                 }
             } catch (ConfigException e) {
-                throw new ConfigException(name + "=" + value + " is no default for topics: " + e.getMessage());
+                throw new ConfigException(name + "=" + value + " is not a valid default for topics: " + e.getMessage());
             }
         }
     }

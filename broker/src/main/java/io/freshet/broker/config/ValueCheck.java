@@ -35,20 +35,20 @@ final class ValueCheck {
             }
         });
         if (!complaints.isEmpty()) {
-            throw new FreshetException(ErrorKind.INVALID, "Configuration refused: " + String.join("; ", complaints));
+            throw new FreshetException(ErrorKind.INVALID, "Invalid configuration: " + String.join("; ", complaints));
         }
     }
 
     private static String hint(ConfigDef.Type type, String value) {
         if (value.startsWith("\"") || value.startsWith("'")) {
-            return " (write it without quotation marks)";
+            return " (remove the quotation marks)";
         }
         if (value.contains("#")) {
-            return " (a comment needs a line of its own)";
+            return " (a comment must be on its own line)";
         }
         boolean isNumber = type == ConfigDef.Type.INT || type == ConfigDef.Type.LONG;
         return isNumber && WITH_UNIT.matcher(value).matches()
-                ? " (write a plain number; the end of the key says its unit)"
+                ? " (use a number without a unit; the suffix of the key gives the unit)"
                 : "";
     }
 }

@@ -28,8 +28,9 @@ public final class WalKeys {
     public static final String WAL_LANE = "wal.lane";
 
     public static final String WAL_LANE_DOC =
-            "The write-ahead log lane that a topic's records are acknowledged by: block (a local file or raw device) or s3 (the "
-                    + "object store; no local disk is needed). A change takes effect at once, without a pause.";
+            "The write-ahead log (WAL) to which the topic's records are written before they are acknowledged: block"
+                    + " (a local file or raw device) or s3 (the object store; no local disk is required). A change"
+                    + " takes effect immediately, without interrupting clients.";
 
     public static final String WAL_TAKEOVER_PATH = "wal.takeover.path";
     /** Stands for a broker's id in {@link #WAL_TAKEOVER_PATH}. */
@@ -60,33 +61,35 @@ public final class WalKeys {
                         List.of(BLOCK, S3),
                         ConfigDef.ValidList.in(BLOCK, S3),
                         HIGH,
-                        "The write-ahead log lanes that this broker runs: block, s3 or both. A lane that is not named is run "
-                                + "all the same while it may hold records of an earlier start, but no topic uses it.")
+                        "The write-ahead logs (WALs) that this broker runs: block, s3 or both. A WAL that is not"
+                                + " listed is still opened while it may contain records from an earlier run, but no"
+                                + " topic writes to it.")
                 .define(
                         WAL_LANE,
                         STRING,
                         BLOCK,
                         ValidString.in(BLOCK, S3),
                         HIGH,
-                        "The lane of topics that do not name one by their topic configuration wal.lane.");
+                        "The default WAL for topics that do not set the topic configuration wal.lane.");
         definition.define(
                 WAL_TAKEOVER_PATH,
                 STRING,
                 "",
                 LOW,
-                "Where the block write-ahead logs of all brokers are found, on NFS or on volumes that are attached to another "
-                        + "machine when theirs is gone: a path in which {broker} stands for a broker's id. When a broker's "
-                        + "session is over and no process holds the lock of its log, a broker that finds it there brings what it "
-                        + "holds into the store, and the partitions go on elsewhere. Empty: only a broker itself recovers its "
-                        + "block log.");
+                "The path at which the block WALs of all brokers can be found, on NFS or on volumes that are"
+                        + " reattached to another machine after a failure. {broker} in the path stands for the"
+                        + " broker id. When a broker's session expires and no process holds the lock on its WAL, a"
+                        + " broker that finds the WAL at this path uploads its records to the object store, and the"
+                        + " partitions fail over. If empty, a block WAL is recovered only by its own broker.");
         definition.define(
                 WAL_BLOCK_ABANDON,
                 LIST,
                 List.of(),
                 ConfigDef.ValidList.anyNonDuplicateValues(true, false),
                 LOW,
-                "Block write-ahead logs whose records are given up for good, as a start that was refused names them: "
-                        + "<id>:<generation>. Each name fits one log as it was at one start, so that it has no effect later.");
+                "The block WALs whose records are permanently discarded, as <id>:<generation>. A startup that fails"
+                        + " because of such a WAL reports the value to use. Each value identifies one WAL as of one"
+                        + " startup, so it has no effect on later startups.");
         return addS3To(definition);
     }
 
@@ -98,69 +101,75 @@ public final class WalKeys {
                         256L * MIB,
                         atLeast(8 * MIB),
                         MEDIUM,
-                        "Bytes in the s3 lane that are not yet in objects at which appends to it wait. Unless set, lowered to "
-                                + "what cache.tail.bytes leaves beside the block lane.")
+                        "Appends to the S3 WAL wait when it holds this many bytes that have not yet been uploaded to"
+                                + " data objects. If not set, the default is reduced to fit in cache.tail.bytes"
+                                + " together with the block WAL.")
                 .define(
                         WAL_S3_BATCH_BYTES,
                         INT,
                         8 * MIB,
                         between(4096, 1 << 30),
                         MEDIUM,
-                        "Bytes that close a batch of the s3 lane, which is written as one object.")
+                        "The size at which an S3 WAL batch is closed, in bytes. Each batch is written as one object.")
                 .define(
                         WAL_S3_BATCH_AGE_MIN_MS,
                         INT,
                         5,
                         between(1, 60_000),
                         LOW,
-                        "Least time in ms that a batch waits for company while another is on its way; the first batch after a "
-                                + "pause does not wait.")
+                        "The minimum linger time of an S3 WAL batch while another PUT is in flight, in milliseconds."
+                                + " The first batch after an idle period is written immediately.")
                 .define(
                         WAL_S3_BATCH_AGE_MAX_MS,
                         INT,
                         250,
                         between(1, 60_000),
                         MEDIUM,
-                        "Greatest time in ms that a batch waits before it is written. Under a steady load smaller than "
-                                + "wal.s3.batch.bytes in this time, the lane writes one object each time it has passed.")
+                        "The maximum linger time of an S3 WAL batch, in milliseconds. Under a steady load of less"
+                                + " than wal.s3.batch.bytes per interval, the S3 WAL writes one object per interval.")
                 .define(
                         WAL_S3_LATENCY_TARGET_MS,
                         INT,
                         100,
                         atLeast(1),
                         MEDIUM,
-                        "Time in ms from append to acknowledgement that the s3 lane aims at, within its request budget.")
+                        "The target latency from append to acknowledgement for the S3 WAL, in milliseconds. It is"
+                                + " met only as far as the request budget (wal.s3.puts.per.second) allows.")
                 .define(
                         WAL_S3_PUTS_PER_SECOND,
                         DOUBLE,
                         4.0,
                         atLeast(0.01),
                         MEDIUM,
-                        "Objects a second that the s3 lane may write before its batches are full or as old as "
-                                + "wal.s3.batch.age.max.ms; eight may be saved up. 2.7 with a greatest age of 375 ms saves a "
-                                + "third of the requests of a steady load, whose answers then come up to 125 ms later. Unless it is "
-                                + "set, an object is also written when all producers wait for answers and it has as many bytes "
-                                + "as those that waited: the same requests for each GiB, sooner.")
+                        "The request budget of the S3 WAL: the number of objects per second that it may write before"
+                                + " a batch is full or reaches wal.s3.batch.age.max.ms. Up to eight unused requests"
+                                + " accumulate for bursts. A value of 2.7 with a maximum linger time of 375 ms"
+                                + " saves a third of the requests under a steady load and adds up to 125 ms of"
+                                + " latency. If not set, a batch is also written when all producers are waiting for"
+                                + " responses and it is as large as the batches that lingered, which lowers latency"
+                                + " for the same number of requests per GiB.")
                 .define(
                         WAL_S3_PUTS_IN_FLIGHT,
                         INT,
                         8,
                         between(1, 1000),
                         LOW,
-                        "Objects of the s3 lane that are written at a time.")
+                        "The maximum number of concurrent PUT requests of the S3 WAL.")
                 .define(
                         WAL_S3_HEDGE_MIN_MS,
                         INT,
                         50,
                         atLeast(1),
                         LOW,
-                        "Least time in ms after which a slow write of the s3 lane is repeated beside the first.")
+                        "The minimum time before a slow S3 WAL PUT is hedged with a second, parallel request, in"
+                                + " milliseconds.")
                 .define(
                         WAL_S3_FENCE_RETENTION_MS,
                         LONG,
                         24 * 3_600_000L,
                         atLeast(1000),
                         LOW,
-                        "Time in ms that the fence of an ended broker's s3 lane is kept: longer than a request may be on its way.");
+                        "How long the fence object of a stopped broker's S3 WAL is retained, in milliseconds. Must"
+                                + " be longer than any request can remain in flight.");
     }
 }

@@ -27,8 +27,9 @@ public record WalSettings(
         if (!lanes.contains(defaultLane)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    WalKeys.WAL_LANE + "=" + defaultLane + " is not among " + WalKeys.WAL_LANES + "="
-                            + String.join(",", lanes) + ": name a lane that this broker runs, or add it");
+                    WalKeys.WAL_LANE + "=" + defaultLane + " is not listed in " + WalKeys.WAL_LANES + "="
+                            + String.join(",", lanes)
+                            + ". Use a lane that this broker runs, or add the lane to the list.");
         }
         long blockBytes = kafka.getLong(FreshetKeys.WAL_CAPACITY_BYTES);
         long room = kafka.getLong(FreshetKeys.CACHE_TAIL_BYTES)
@@ -57,7 +58,8 @@ public record WalSettings(
                 ErrorKind.INVALID,
                 FreshetKeys.CACHE_TAIL_BYTES + "=" + kafka.getLong(FreshetKeys.CACHE_TAIL_BYTES) + " is less than "
                         + sum
-                        + ": full lanes could not be recovered. Raise the one, lower the others, or run fewer lanes by "
+                        + ", so full WALs could not be recovered. Increase the cache size, reduce the other"
+                        + " values, or enable fewer lanes in "
                         + WalKeys.WAL_LANES);
     }
 
@@ -74,10 +76,10 @@ public record WalSettings(
         if (room < least) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The block WAL that is there can hold " + blockWalBytes + " bytes, and "
+                    "The existing block WAL can hold " + blockWalBytes + " bytes, but "
                             + FreshetKeys.CACHE_TAIL_BYTES
-                            + "=" + tailCacheBytes + " has no room for them"
-                            + (opensS3 ? " and " + least + " of the s3 lane" : "") + ": raise it to at least "
+                            + "=" + tailCacheBytes + " is too small for that"
+                            + (opensS3 ? " plus " + least + " bytes for the S3 WAL" : "") + ". Increase it to at least "
                             + (blockWalBytes + least));
         }
         return Math.min(s3CapacityBytes, room);

@@ -25,7 +25,7 @@ final class FileBytes implements TransferableChannel {
         ByteBuffer target = bytes.slice(bytes.position(), (int) Math.min(count, bytes.remaining()));
         int read = file.read(target, position);
         if (read <= 0) {
-            throw new EOFException("The file ends at " + position);
+            throw new EOFException("Unexpected end of file at position " + position);
         }
         bytes.position(bytes.position() + read);
         return read;

@@ -56,6 +56,6 @@ public final class LeaderForward {
         }
         return leader.map(at -> peers.get().send(at, again))
                 .orElseGet(() -> CompletableFuture.failedFuture(new FreshetException(
-                        ErrorKind.UNAVAILABLE, "The metadata quorum has no leader that this node knows; retry")));
+                        ErrorKind.UNAVAILABLE, "This node does not know the leader of the metadata quorum; retry")));
     }
 }

@@ -51,7 +51,8 @@ final class RaftAnswers {
             case ADD_RAFT_VOTER -> new AddRaftVoterResponse((AddRaftVoterResponseData) answer);
             case REMOVE_RAFT_VOTER -> new RemoveRaftVoterResponse((RemoveRaftVoterResponseData) answer);
             case DESCRIBE_QUORUM -> new DescribeQuorumResponse((DescribeQuorumResponseData) answer);
-            default -> throw new IllegalArgumentException("The Raft engine gave an answer of " + api);
+            default ->
+                throw new IllegalArgumentException("The Raft client returned an unexpected response of type " + api);
         };
     }
 
@@ -86,7 +87,7 @@ final class RaftAnswers {
             }
             return records;
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot read the metadata log for a peer: " + e.getMessage(), e);
+            throw new UncheckedIOException("Failed to read the metadata log for a peer: " + e.getMessage(), e);
         }
     }
 }

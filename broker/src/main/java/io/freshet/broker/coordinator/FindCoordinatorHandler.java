@@ -90,11 +90,14 @@ public final class FindCoordinatorHandler implements RequestHandler {
             return refused(key, refusal, refusal.message());
         }
         if (type == CoordinatorType.SHARE && request.header().apiVersion() < FIRST_VERSION_WITH_SHARE) {
-            return refused(key, Errors.INVALID_REQUEST, "Share coordinators are asked for from version 6 on");
+            return refused(
+                    key,
+                    Errors.INVALID_REQUEST,
+                    "Finding a share coordinator requires FindCoordinator version 6 or later");
         }
         Keys keys = served.get(type);
         if (keys == null) {
-            return refused(key, Errors.UNSUPPORTED_VERSION, "This broker knows no coordinators of type " + type);
+            return refused(key, Errors.UNSUPPORTED_VERSION, "This broker does not support coordinator type " + type);
         }
         try {
             if (type == CoordinatorType.SHARE) {
@@ -102,7 +105,8 @@ public final class FindCoordinatorHandler implements RequestHandler {
             }
             return find(keys, key, listener);
         } catch (IllegalArgumentException e) {
-            return refused(key, Errors.INVALID_REQUEST, "The key of a share partition is GROUP:TOPIC_ID:PARTITION");
+            return refused(
+                    key, Errors.INVALID_REQUEST, "A share partition key must have the format GROUP:TOPIC_ID:PARTITION");
         }
     }
 

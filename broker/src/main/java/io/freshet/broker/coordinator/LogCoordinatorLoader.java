@@ -113,7 +113,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
             }
             long pauseMs = BACKOFF.delayMs(++failures);
             LOG.warn(
-                    "{} could not be read at offset {}; its coordinator waits, it is tried again in {} ms: {}",
+                    "Failed to read {} at offset {} while loading its coordinator; retrying in {} ms: {}",
                     log.id(),
                     offset,
                     pauseMs,
@@ -148,7 +148,7 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
                 read.release();
             }
             if (closed) {
-                fail(new NotLeaderOrFollowerException("The coordinator is stopping"));
+                fail(new NotLeaderOrFollowerException("The coordinator is shutting down"));
             } else if (nextOffset == offset || nextOffset >= endOffset) {
                 finish();
             } else {
@@ -211,8 +211,8 @@ public final class LogCoordinatorLoader<T> implements CoordinatorLoader<T> {
                 parsed = records.deserialize(record.key(), record.value());
             } catch (UnknownRecordTypeException e) {
                 LOG.warn(
-                        "Skipping a record of unknown type {} at offset {} of {}: it was written by a newer version, whose"
-                                + " state is lost to this one",
+                        "Skipping a record of unknown type {} at offset {} of {}. It was written by a newer version,"
+                                + " and the state it contains is not loaded.",
                         e.unknownType(),
                         record.offset(),
                         log.id());

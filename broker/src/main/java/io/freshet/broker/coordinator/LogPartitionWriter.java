@@ -120,13 +120,13 @@ public final class LogPartitionWriter implements PartitionWriter {
         return open(partition) instanceof PartitionQueries log
                 ? log.trim(deleteBeforeOffset)
                 : CompletableFuture.failedFuture(
-                        new IllegalStateException("The start of " + partition + " cannot be moved"));
+                        new IllegalStateException("The log start offset of " + partition + " cannot be advanced"));
     }
 
     private PartitionLog open(TopicPartition partition) {
         var log = partitions.log(partition);
         if (log.isEmpty()) {
-            throw new NotLeaderOrFollowerException("This broker does not lead " + partition + " (any more)");
+            throw new NotLeaderOrFollowerException("This broker is not the leader of " + partition + "");
         }
         return log.get();
     }

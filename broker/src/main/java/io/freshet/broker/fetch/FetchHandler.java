@@ -122,7 +122,7 @@ public final class FetchHandler implements RequestHandler {
         } catch (IndexOutOfBoundsException e) {
             // The library finds a session's shard by its id, and does not look whether such an id can be.
             throw new FetchSessionIdNotFoundException(
-                    "There is no fetch session " + body.metadata().sessionId());
+                    "Fetch session not found: " + body.metadata().sessionId());
         }
     }
 
@@ -141,7 +141,7 @@ public final class FetchHandler implements RequestHandler {
             String rack = ((FetchRequest) request.body()).data().rackId();
             fetch.partitions().forEach(partition -> partition.count(rack));
         } else {
-            LOG.debug("Fetch of {} refused: {}", request.connectionId(), response.error());
+            LOG.debug("Rejected a fetch request from {}: {}", request.connectionId(), response.error());
             fetch.partitions().forEach(PartitionFetch::release);
         }
         request.respond(response);

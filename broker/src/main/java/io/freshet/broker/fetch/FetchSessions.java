@@ -44,7 +44,7 @@ public final class FetchSessions {
 
         @Override
         public void sleep(long ms) {
-            throw new UnsupportedOperationException("Sessions do not wait");
+            throw new UnsupportedOperationException("Fetch sessions do not support waiting");
         }
     }
 }

@@ -54,8 +54,9 @@ public final class GroupApis {
             String feature = needed.featureName();
             short level = cache.features().finalizedFeatures().getOrDefault(feature, (short) 0);
             if (level < needed.featureLevel()) {
-                throw new UnsupportedVersionException("The cluster's " + feature + " is " + level + " and must be "
-                        + needed.featureLevel() + " for this kind of group; raise it with kafka-features.sh");
+                throw new UnsupportedVersionException(
+                        "The cluster's " + feature + " is " + level + ", but this group type requires level "
+                                + needed.featureLevel() + ". Upgrade it with kafka-features.sh.");
             }
             handler.handle(request);
         };

@@ -164,7 +164,7 @@ public final class GroupCoordination implements AutoCloseable {
         try {
             tell(delta, image);
         } catch (RuntimeException e) {
-            LOG.error("The group coordinator could not take on metadata of offset {}", image.offset(), e);
+            LOG.error("The group coordinator failed to apply the metadata image at offset {}", image.offset(), e);
         }
     }
 

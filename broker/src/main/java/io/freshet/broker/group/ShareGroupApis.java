@@ -40,7 +40,7 @@ final class ShareGroupApis {
     void heartbeat(KafkaRequest request) {
         ShareGroupHeartbeatRequestData body = ((ShareGroupHeartbeatRequest) request.body()).data();
         if (body.memberId().isEmpty() || body.memberId().length() > LONGEST_MEMBER_ID) {
-            throw new InvalidRequestException("A member id has 1 to " + LONGEST_MEMBER_ID + " characters");
+            throw new InvalidRequestException("The member id must have 1 to " + LONGEST_MEMBER_ID + " characters");
         }
         List<String> topics = body.subscribedTopicNames() == null ? List.of() : body.subscribedTopicNames();
         for (String topic : topics) {

@@ -84,7 +84,7 @@ final class HandOverRound {
         }
         return within(
                         UPLOAD_MS,
-                        "the upload before partitions are handed over",
+                        "The upload before the partition handover",
                         parts.upload().get())
                 .thenComposeAsync(uploaded -> parkAndMove(leaving), parts.executor());
     }
@@ -112,7 +112,8 @@ final class HandOverRound {
 
     private void requireOpen() {
         if (isClosed.getAsBoolean()) {
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "This broker stops; it hands nothing over any more");
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "This broker is shutting down and no longer hands over partitions");
         }
     }
 
@@ -120,7 +121,7 @@ final class HandOverRound {
         try {
             parts.executor().execute(this::keepNobodyWaiting);
         } catch (RejectedExecutionException e) {
-            LOG.debug("Nobody waits for partitions any more: this broker stops");
+            LOG.debug("Not releasing requests that wait for a handover because this broker is shutting down");
         }
     }
 
@@ -146,7 +147,7 @@ final class HandOverRound {
         }
         return within(
                         leftMs,
-                        "the last upload before partitions are handed over",
+                        "The final upload before the partition handover",
                         parts.upload().get())
                 .handleAsync((uploaded, error) -> settleFurther(error), parts.executor())
                 .thenCompose(next -> next);
@@ -216,7 +217,8 @@ final class HandOverRound {
             default -> {
                 meters.indeterminate.increment();
                 LOG.warn(
-                        "Whether {} partitions were handed over is not known; they take no appends until it is: {}",
+                        "The outcome of the handover of {} partitions is unknown; they reject appends until it is"
+                                + " resolved: {}",
                         going.size(),
                         cause.getMessage());
                 keepNobodyWaiting();
@@ -282,7 +284,7 @@ final class HandOverRound {
         return within(
                 ms,
                 new FreshetException(
-                        ErrorKind.UNAVAILABLE, what + " took longer than " + ms + " ms; it is tried again"),
+                        ErrorKind.UNAVAILABLE, what + " timed out after " + ms + " ms and will be retried"),
                 future);
     }
 
@@ -290,7 +292,7 @@ final class HandOverRound {
         return within(
                 COMMAND_MS,
                 new FreshetException(
-                        ErrorKind.INDETERMINATE, "The command has not been answered within " + COMMAND_MS + " ms"),
+                        ErrorKind.INDETERMINATE, "The handover command timed out after " + COMMAND_MS + " ms"),
                 command);
     }
 

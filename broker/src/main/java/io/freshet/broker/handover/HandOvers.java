@@ -154,19 +154,19 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
         FreshetException failure = error != null
                 ? FreshetException.of(error)
                 : outcome == null
-                        ? new FreshetException(ErrorKind.INTERNAL, "A hand-over ended without an outcome")
+                        ? new FreshetException(ErrorKind.INTERNAL, "A partition handover completed without a result")
                         : outcome.failure();
         int moved = outcome == null ? 0 : outcome.moved();
         if (failure == null && moved > 0) {
             failures = 0;
-            LOG.info("Handed {} of {} partitions over", moved, wanted);
+            LOG.info("Handed over {} of {} partitions", moved, wanted);
             look();
             return;
         }
         long pauseMs = BACKOFF.delayMs(++failures);
         if (!closed) {
             LOG.info(
-                    "Handed {} of {} partitions over; trying again in {} ms{}",
+                    "Handed over {} of {} partitions; retrying in {} ms{}",
                     moved,
                     wanted,
                     pauseMs,
@@ -183,7 +183,7 @@ public final class HandOvers implements MetadataNode.ImageListener, AutoCloseabl
                 startRound();
             });
         } catch (RejectedExecutionException e) {
-            LOG.debug("No more partitions are handed over: this broker stops");
+            LOG.debug("Stopping partition handovers because this broker is shutting down");
         }
     }
 

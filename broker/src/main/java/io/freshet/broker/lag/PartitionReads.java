@@ -122,8 +122,8 @@ record PartitionReads(int nodeId, String listener, MetadataNode metadata, Partit
         int leader = leaderOf(partition.topicPartition());
         return nodeOf(leader)
                 .map(node -> ask(node, partition, offset, endOffset))
-                .orElseGet(() -> CompletableFuture.failedFuture(
-                        new FreshetException(ErrorKind.UNAVAILABLE, "No broker leads " + partition + " now; retry")));
+                .orElseGet(() -> CompletableFuture.failedFuture(new FreshetException(
+                        ErrorKind.UNAVAILABLE, "Partition " + partition + " currently has no leader; retry")));
     }
 
     private static FirstRecord lookInto(StreamRead read, long offset, long endOffset) {
@@ -163,7 +163,8 @@ record PartitionReads(int nodeId, String listener, MetadataNode metadata, Partit
                 }
             }
             throw refused == Errors.NONE
-                    ? new FreshetException(ErrorKind.UNAVAILABLE, leader + " said nothing of " + partition + "; retry")
+                    ? new FreshetException(
+                            ErrorKind.UNAVAILABLE, leader + " returned no data for " + partition + "; retry")
                     : refused.exception();
         });
     }

@@ -129,7 +129,7 @@ final class UnreadTimes {
             if (timestampMs != null) {
                 answers.put(position, new Known(timestampMs, endOffset, clock.nanoTime()));
             } else {
-                LOG.debug("Nothing is known of the first unread record at {}", position, failure);
+                LOG.debug("Failed to look up the first unread record at {}", position, failure);
             }
         }
     }
@@ -139,7 +139,8 @@ final class UnreadTimes {
             return CompletableFuture.completedFuture(NONE);
         }
         if (readsLeft == 0) {
-            return CompletableFuture.failedFuture(new IllegalStateException("too many batches without a record"));
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("too many consecutive batches contain no records"));
         }
         CompletableFuture<FirstRecord> read;
         try {

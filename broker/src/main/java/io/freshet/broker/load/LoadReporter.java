@@ -63,7 +63,7 @@ public final class LoadReporter implements AutoCloseable {
             isUnanswered.set(false);
             if (error != null) {
                 LOG.debug(
-                        "A report of loads was not taken: {}",
+                        "Failed to send a load report: {}",
                         FreshetException.of(error).getMessage());
             }
         });

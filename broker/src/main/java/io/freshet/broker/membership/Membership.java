@@ -149,8 +149,9 @@ public final class Membership implements AutoCloseable {
             end(new Over(
                     new FreshetException(
                             ErrorKind.FENCED,
-                            "Broker " + config.brokerId() + ", epoch " + brokerEpoch
-                                    + ", was not heard of for longer than its session; it registers anew"),
+                            "The session of broker " + config.brokerId() + " with broker epoch " + brokerEpoch
+                                    + " expired because no heartbeat reached the controller in time; the"
+                                    + " broker will re-register"),
                     true));
             return;
         }
@@ -180,7 +181,7 @@ public final class Membership implements AutoCloseable {
             end(new Over(error, false));
             return;
         }
-        LOG.debug("A heartbeat of broker {} was not taken: {}", config.brokerId(), error.getMessage());
+        LOG.debug("Heartbeat of broker {} failed: {}", config.brokerId(), error.getMessage());
         synchronized (this) {
             clearUnanswered(sentAtNs);
         }
@@ -209,7 +210,7 @@ public final class Membership implements AutoCloseable {
     private void noteHeld() {
         if (!wasHeld && lease.isHeld()) {
             wasHeld = true;
-            LOG.info("Broker {} serves: its lease is held", config.brokerId());
+            LOG.info("Broker {} holds its lease and is serving requests", config.brokerId());
         }
     }
 
@@ -217,8 +218,8 @@ public final class Membership implements AutoCloseable {
         if (wasHeld && !lease.isHeld()) {
             wasHeld = false;
             LOG.warn(
-                    "The lease of broker {} has run out: no heartbeat was answered in time; nothing is acknowledged until"
-                            + " one is",
+                    "The lease of broker {} expired because no heartbeat response arrived in time. No writes are"
+                            + " acknowledged until a heartbeat succeeds.",
                     config.brokerId());
         }
     }
@@ -242,7 +243,7 @@ public final class Membership implements AutoCloseable {
             lease.end();
         }
         stopBeating();
-        FreshetException closed = new FreshetException(ErrorKind.UNAVAILABLE, "This broker is stopping");
+        FreshetException closed = new FreshetException(ErrorKind.UNAVAILABLE, "This broker is shutting down");
         unfenced.completeExceptionally(closed);
         relieved.complete(null);
     }

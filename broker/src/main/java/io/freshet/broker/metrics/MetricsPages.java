@@ -87,7 +87,7 @@ public final class MetricsPages implements AutoCloseable {
     }
 
     private static WebReply busy() {
-        return WebReply.text(503, "too many pages of metrics are asked for at once; retry");
+        return WebReply.text(503, "too many concurrent metrics requests; retry");
     }
 
     /** The page as it is now, without anything that has to be asked for first. */

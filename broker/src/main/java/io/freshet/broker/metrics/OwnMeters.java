@@ -25,152 +25,163 @@ final class OwnMeters {
 
     static List<Part> all() {
         return Arrays.asList(
-                part("Clients", """
-                        freshet_network_requests_seconds | api | from the complete request to the written answer
-                        freshet_network_produce_seconds | | the same of produce requests, as a histogram
-                        freshet_network_bytes_in_bytes_total | | bytes of requests
-                        freshet_network_bytes_out_bytes_total | | bytes of answers
-                        freshet_network_connections | | open connections
-                        freshet_network_listener_connections | listener | the same by listener
-                        freshet_network_errors_total | reason | refused or broken connections, and requests that failed
-                        freshet_network_logins_total | outcome | logins by SASL: accepted, refused, renewed, renewal_refused, expired
-                        freshet_network_throttled_seconds_total | | pauses of connections whose clients are beyond a quota
-                        freshet_network_request_memory_bytes | | bytes of requests that are being read or not answered yet
-                        freshet_network_request_memory_waiting | | connections that wait for such memory
-                        freshet_network_loop_delay_seconds | | how late event loops come to what is due, as a histogram
-                        freshet_network_loop_idle | | share of time, 0 to 1, in which event loops use no CPU
-                        freshet_produce_bytes_total | | bytes of records in produce requests
-                        freshet_produce_rejected_total | reason | batches refused as not valid
-                        freshet_fetch_bytes_total | | bytes of records in answers to fetches
-                        freshet_fetch_unanswered | | fetches that wait for records
+                part("Client requests", """
+                        freshet_network_requests_seconds | api | Time from receiving a complete request to sending its response
+                        freshet_network_produce_seconds | | Histogram of the time from receiving a produce request to sending its response
+                        freshet_network_bytes_in_bytes_total | | Request bytes received
+                        freshet_network_bytes_out_bytes_total | | Response bytes sent
+                        freshet_network_connections | | Open connections
+                        freshet_network_listener_connections | listener | Open connections per listener
+                        freshet_network_errors_total | reason | Rejected or broken connections, and failed requests
+                        freshet_network_logins_total | outcome | SASL authentications by outcome: `accepted`, `refused`, `renewed`, `renewal_refused` or `expired`
+                        freshet_network_throttled_seconds_total | | Time that connections were throttled because their clients exceeded a quota
+                        freshet_network_request_memory_bytes | | Memory held by requests that are being read or are awaiting a response
+                        freshet_network_request_memory_waiting | | Connections waiting for request memory
+                        freshet_network_loop_delay_seconds | | Histogram of the event loop scheduling delay
+                        freshet_network_loop_idle | | Fraction of time (0 to 1) that the event loops use no CPU
+                        freshet_produce_bytes_total | | Record bytes in produce requests
+                        freshet_produce_rejected_total | reason | Batches rejected as invalid
+                        freshet_fetch_bytes_total | | Record bytes in fetch responses
+                        freshet_fetch_unanswered | | Fetch requests waiting for records
                         """),
-                part("Write-ahead log, block lane", """
-                        freshet_wal_used | | bytes of the ring that are still needed
-                        freshet_wal_capacity | | bytes of the ring
-                        freshet_wal_pending | | bytes that are not durable yet
-                        freshet_wal_failed | | 1 after a failed write, until one succeeds
-                        freshet_wal_write_seconds | | time to make a group of records durable
-                        freshet_wal_group_bytes | | size of a group as it is written
-                        freshet_wal_records_total | | entries made durable
-                        freshet_wal_payload_bytes_total | | their bytes
+                part("Block WAL", """
+                        freshet_wal_used | | Bytes in use in the ring buffer
+                        freshet_wal_capacity | | Size of the ring buffer in bytes
+                        freshet_wal_pending | | Bytes that are not durable yet
+                        freshet_wal_failed | | 1 after a failed write, until a write succeeds
+                        freshet_wal_write_seconds | | Latency of a group commit
+                        freshet_wal_group_bytes | | Bytes written per group commit
+                        freshet_wal_records_total | | Entries written durably
+                        freshet_wal_payload_bytes_total | | Payload bytes written durably
                         """),
-                part("Write-ahead log, s3 lane", """
-                        freshet_wal_s3_used | | bytes of slots that are still needed
-                        freshet_wal_s3_pending | | bytes that are not durable yet
-                        freshet_wal_s3_inflight | | slots on their way to the store
-                        freshet_wal_s3_stalled | | 1 while it waits for the store
-                        freshet_wal_s3_failed | | 1 when it can never write again
-                        freshet_wal_s3_latency_seconds | | from a batch's first entry to its acknowledgement
-                        freshet_wal_s3_age_seconds | | age of a batch when it is closed
-                        freshet_wal_s3_put_seconds | | time of a successful put
-                        freshet_wal_s3_slot_bytes | | size of a slot
-                        freshet_wal_s3_puts_total | | puts of slots, repeated ones too
-                        freshet_wal_s3_hedges_total | | puts repeated because the first was slow
-                        freshet_wal_s3_retries_total | | puts repeated because the first failed
-                        freshet_wal_s3_readbacks_total | | slots read to learn whose they are
-                        freshet_wal_s3_records_total | | entries made durable
-                        freshet_wal_s3_bytes_total | | bytes of slots made durable
-                        freshet_wal_s3_takeover_unsealed | | WALs of brokers that are gone and not sealed yet
-                        freshet_wal_s3_takeover_seal_seconds | | from the first sight of such a WAL to its seal
-                        freshet_wal_s3_takeover_failures_total | | failed tries to seal one
-                        freshet_wal_s3_sealed_slots_read_total | | slots read from sealed WALs
-                        freshet_wal_s3_sealed_freed_total | | sealed WALs whose slots were deleted
-                        freshet_wal_s3_sealed_retired_total | | sealed WALs that are no longer known
+                part("S3 WAL", """
+                        freshet_wal_s3_used | | Bytes in slots (S3 WAL objects) that are still needed
+                        freshet_wal_s3_pending | | Bytes that are not durable yet
+                        freshet_wal_s3_inflight | | Slots with a PUT in flight
+                        freshet_wal_s3_stalled | | 1 while the WAL is stalled waiting for the object store
+                        freshet_wal_s3_failed | | 1 if the WAL has failed permanently
+                        freshet_wal_s3_latency_seconds | | Time from the first entry of a batch to its acknowledgement
+                        freshet_wal_s3_age_seconds | | Age of a batch when it is closed
+                        freshet_wal_s3_put_seconds | | Latency of successful PUT requests
+                        freshet_wal_s3_slot_bytes | | Size of a slot
+                        freshet_wal_s3_puts_total | | PUT requests for slots, including retries and hedged requests
+                        freshet_wal_s3_hedges_total | | Hedged PUT requests, sent because the first request was slow
+                        freshet_wal_s3_retries_total | | PUT requests retried after a failure
+                        freshet_wal_s3_readbacks_total | | Slots read back to determine their writer
+                        freshet_wal_s3_records_total | | Entries written durably
+                        freshet_wal_s3_bytes_total | | Slot bytes written durably
+                        freshet_wal_s3_takeover_unsealed | | WALs of failed brokers that are not sealed yet
+                        freshet_wal_s3_takeover_seal_seconds | | Time from detecting a failed broker's WAL to sealing it
+                        freshet_wal_s3_takeover_failures_total | | Failed attempts to seal a WAL
+                        freshet_wal_s3_sealed_slots_read_total | | Slots read from sealed WALs
+                        freshet_wal_s3_sealed_freed_total | | Sealed WALs whose slots were deleted
+                        freshet_wal_s3_sealed_retired_total | | Sealed WALs removed from the metadata
                         """),
-                part("Uploads and tail", """
+                part("Uploads and tail cache", """
                         freshet_storage_overloaded | | 1 while produce requests wait for uploads
-                        freshet_storage_append_throttled_total | | appends refused because uploads lag
-                        freshet_storage_tail_bytes | | acknowledged bytes in memory
-                        freshet_storage_tail_uncommitted_bytes | | those that are in no object yet
-                        freshet_storage_tail_limit_bytes | | the most of them
-                        freshet_storage_tail_streams | | streams that are open
-                        freshet_storage_upload_round_seconds | | time of one round of uploads
-                        freshet_storage_upload_objects_total | | objects written
-                        freshet_storage_upload_bytes_total | | their bytes
-                        freshet_storage_upload_segments_total | | segments in them
-                        freshet_storage_upload_refused_segments_total | | segments that the quorum did not take
-                        freshet_storage_wal_used | lane | share of a lane, 0 to 1, that waits for uploads
-                        freshet_storage_wal_failed | lane | 1 while a lane refuses writes
-                        freshet_storage_recovery_records_total | | WAL entries taken back at the start
-                        freshet_storage_recovery_rejected_total | | those that were not needed
-                        freshet_storage_takeover_records_total | | entries read from other brokers' WALs
-                        freshet_storage_takeover_waits_total | | partitions that waited for the seal of one
+                        freshet_storage_append_throttled_total | | Appends rejected because uploads are lagging
+                        freshet_storage_tail_bytes | | Acknowledged bytes in the tail cache
+                        freshet_storage_tail_uncommitted_bytes | | Bytes in the tail cache that are not yet committed to an object
+                        freshet_storage_tail_limit_bytes | | Maximum size of the tail cache
+                        freshet_storage_tail_streams | | Open streams
+                        freshet_storage_upload_round_seconds | | Duration of an upload round
+                        freshet_storage_upload_objects_total | | Objects uploaded
+                        freshet_storage_upload_bytes_total | | Bytes uploaded
+                        freshet_storage_upload_segments_total | | Segments uploaded
+                        freshet_storage_upload_refused_segments_total | | Uploaded segments that the quorum rejected
+                        freshet_storage_wal_used | lane | Fraction of a WAL (0 to 1) that is waiting to be uploaded
+                        freshet_storage_wal_failed | lane | 1 while a WAL rejects writes
+                        freshet_storage_recovery_records_total | | WAL entries recovered at startup
+                        freshet_storage_recovery_rejected_total | | WAL entries skipped during recovery because they were not needed
+                        freshet_storage_takeover_records_total | | Entries read from the WALs of other brokers
+                        freshet_storage_takeover_waits_total | | Partitions that waited for another broker's WAL to be sealed
                         """),
                 part("Object store", """
-                        freshet_objectstore_requests_total | op, outcome | requests
-                        freshet_objectstore_bytes_total | op | bytes of those that succeeded
-                        freshet_objectstore_latency_seconds | op | their time
-                        freshet_objectstore_retries_total | op | requests made again
+                        freshet_objectstore_requests_total | op, outcome | Requests to the object store
+                        freshet_objectstore_bytes_total | op | Bytes transferred by successful requests
+                        freshet_objectstore_latency_seconds | op | Request latency
+                        freshet_objectstore_retries_total | op | Retried requests
                         """),
                 part("Reads", """
-                        freshet_storage_read_tail_total | | reads answered from the tail
-                        freshet_storage_read_segments_total | | reads from objects
-                        freshet_storage_read_reloads_total | | reads that began again because an object was replaced
-                        freshet_blockcache_hits_total | tier | blocks found in memory or on the disk
-                        freshet_blockcache_misses_total | | blocks that were not in memory
-                        freshet_blockcache_loads_total | | requests to the store for blocks
-                        freshet_blockcache_loaded_bytes_total | | their bytes
-                        freshet_blockcache_evictions_total | | blocks that made room
-                        freshet_blockcache_bytes | | bytes in use
-                        freshet_blockcache_reserved_bytes | | memory taken for the cache
-                        freshet_blockcache_readahead_bytes | | bytes read ahead and not asked for yet
-                        freshet_indexcache_opens_total | | indexes of objects read from the store
-                        freshet_diskcache_on | | 0 after the cache's disk failed
-                        freshet_diskcache_bytes | | bytes in use
-                        freshet_diskcache_written_bytes_total | | bytes written
-                        freshet_diskcache_dropped_total | | blocks not written because the disk was slow
-                        freshet_diskcache_damaged_total | | blocks that were not as they had been written
-                        freshet_catchup_rate_bytes | | bytes a second that reads of old data may take now
-                        freshet_catchup_delayed_reads_total | | reads of old data that were held back
+                        freshet_storage_read_tail_total | | Reads served from the tail cache
+                        freshet_storage_read_segments_total | | Reads served from objects
+                        freshet_storage_read_reloads_total | | Reads restarted because an object was replaced
+                        freshet_blockcache_hits_total | tier | Block cache hits, in memory or on disk
+                        freshet_blockcache_misses_total | | Blocks not found in memory
+                        freshet_blockcache_loads_total | | Object store requests that load blocks
+                        freshet_blockcache_loaded_bytes_total | | Bytes loaded from the object store
+                        freshet_blockcache_evictions_total | | Blocks evicted
+                        freshet_blockcache_bytes | | Bytes in use in the block cache
+                        freshet_blockcache_reserved_bytes | | Memory allocated for the block cache
+                        freshet_blockcache_readahead_bytes | | Bytes that were read ahead and have not been requested yet
+                        freshet_indexcache_opens_total | | Object indexes read from the object store
+                        freshet_diskcache_on | | 1 while the disk cache is working, 0 after its disk has failed
+                        freshet_diskcache_bytes | | Bytes in use in the disk cache
+                        freshet_diskcache_written_bytes_total | | Bytes written to the disk cache
+                        freshet_diskcache_dropped_total | | Blocks not cached because the disk was too slow
+                        freshet_diskcache_damaged_total | | Corrupt blocks read from the disk cache
+                        freshet_catchup_rate_bytes | | Current rate limit for catch-up reads, in bytes per second
+                        freshet_catchup_delayed_reads_total | | Catch-up reads that were throttled
                         """),
-                part("Retention, compaction, deletion", """
-                        freshet_retention_segments_total | | segments past their retention
-                        freshet_retention_failures_total | | partitions whose retention failed
-                        freshet_compaction_objects | | objects with live data
-                        freshet_compaction_objects_bytes | | their bytes
-                        freshet_compaction_write_amplification | | bytes written in all for each byte uploaded
-                        freshet_compaction_rounds_total | | rounds
-                        freshet_compaction_objects_written_total | | objects written
-                        freshet_compaction_bytes_written_total | | their bytes
-                        freshet_compaction_bytes_rewritten_total | | bytes that had been compacted before
-                        freshet_compaction_refused_streams_total | | streams that changed meanwhile
-                        freshet_compaction_failures_total | | failed rounds
-                        freshet_compaction_corrupt_inputs_total | | damaged objects left alone
-                        freshet_cleaning_dirty_ratio | | of the partition that needs compaction by key most
-                        freshet_cleaning_quarantined | | partitions that cannot be compacted by key
-                        freshet_cleaning_passes_total | | passes of compaction by key
-                        freshet_cleaning_records_read_total | | records read
-                        freshet_cleaning_records_removed_total | | records removed
-                        freshet_cleaning_bytes_read_total | | bytes read
-                        freshet_cleaning_bytes_removed_total | | bytes removed
-                        freshet_cleaning_refused_total | | results that the quorum did not take
-                        freshet_cleaning_failures_total | | failed passes
-                        freshet_storage_reaper_deleted_total | | objects deleted
-                        freshet_storage_reaper_failed_total | | failed deletions, made again later
-                        freshet_storage_orphans_deleted_total | | objects deleted that the quorum never heard of
-                        freshet_storage_orphan_slots_deleted_total | | the same of WAL slots
+                part("Retention, compaction and deletion", """
+                        freshet_retention_segments_total | | Segments deleted by retention
+                        freshet_retention_failures_total | | Failures to apply retention to a partition
+                        freshet_compaction_objects | | Objects that contain live data
+                        freshet_compaction_objects_bytes | | Total size of the objects that contain live data
+                        freshet_compaction_write_amplification | | Total bytes written per byte uploaded
+                        freshet_compaction_rounds_total | | Object compaction rounds
+                        freshet_compaction_objects_written_total | | Objects written by object compaction
+                        freshet_compaction_bytes_written_total | | Bytes written by object compaction
+                        freshet_compaction_bytes_rewritten_total | | Bytes rewritten that had already been compacted
+                        freshet_compaction_refused_streams_total | | Streams whose compaction result was rejected because they changed concurrently
+                        freshet_compaction_failures_total | | Failed object compaction rounds
+                        freshet_compaction_corrupt_inputs_total | | Corrupt objects skipped by object compaction
+                        freshet_cleaning_dirty_ratio | | Maximum dirty ratio of any partition that uses log compaction
+                        freshet_cleaning_quarantined | | Partitions that log compaction skips because of an error
+                        freshet_cleaning_passes_total | | Log compaction passes
+                        freshet_cleaning_records_read_total | | Records read by log compaction
+                        freshet_cleaning_records_removed_total | | Records removed by log compaction
+                        freshet_cleaning_bytes_read_total | | Bytes read by log compaction
+                        freshet_cleaning_bytes_removed_total | | Bytes removed by log compaction
+                        freshet_cleaning_refused_total | | Log compaction results that the quorum rejected
+                        freshet_cleaning_failures_total | | Failed log compaction passes
+                        freshet_storage_reaper_deleted_total | | Objects deleted
+                        freshet_storage_reaper_failed_total | | Failed deletions, which are retried later
+                        freshet_storage_orphans_deleted_total | | Orphaned objects deleted (objects never committed to the metadata)
+                        freshet_storage_orphan_slots_deleted_total | | Orphaned S3 WAL slots deleted
                         """),
-                part("Quorum", """
-                        freshet_membership_lease_held | | 1 while this broker may serve its partitions
-                        freshet_metadata_applied_offset | | offset of the metadata log up to which this node is
-                        freshet_metadata_partitions | | partitions of the cluster
-                        freshet_metadata_manifests_kept | | manifests that a node keeps which keeps only some
-                        freshet_metadata_store_memory_bytes | | memory of RocksDB
-                        freshet_metadata_commands_total | | commands taken
-                        freshet_metadata_commands_queued | | commands that wait
-                        freshet_metadata_rounds_total | | batches of commands written
-                        freshet_metadata_snapshots_total | | snapshots written
-                        freshet_metadata_mirror_offset | | offset up to which the bucket has the log
-                        freshet_metadata_mirror_pieces_total | | objects written for that
-                        freshet_metadata_remote_answered_total | | commands answered for other nodes
-                        freshet_metadata_remote_sent_total | | commands sent to the leader
-                        freshet_metadata_remote_retried_total | | commands sent again
-                        freshet_metadata_remote_lost_total | | commands whose end is not known
-                        freshet_metadata_remote_waiting | | commands that wait for the leader
-                        freshet_handover_moved_total | | partitions handed to other brokers
-                        freshet_handover_parked_seconds | | for how long their writers waited
-                        freshet_handover_unparked_total | | partitions that stayed after all
-                        freshet_handover_indeterminate_total | | moves whose end had to be looked up
+                part("Metadata quorum and partition handover", """
+                        freshet_membership_lease_held | | 1 while this broker holds the lease to serve its partitions
+                        freshet_metadata_applied_offset | | Metadata log offset that this node has applied
+                        freshet_metadata_partitions | | Partitions in the cluster
+                        freshet_metadata_manifests_kept | | Manifests held by a node that stores only a subset of them
+                        freshet_metadata_store_memory_bytes | | Memory used by RocksDB
+                        freshet_metadata_commands_total | | Commands accepted
+                        freshet_metadata_commands_queued | | Commands waiting in the queue
+                        freshet_metadata_rounds_total | | Command batches written
+                        freshet_metadata_snapshots_total | | Snapshots written
+                        freshet_metadata_mirror_offset | | Offset up to which the metadata log is mirrored to the object store
+                        freshet_metadata_mirror_pieces_total | | Mirror segments written
+                        freshet_metadata_remote_answered_total | | Commands handled for other nodes
+                        freshet_metadata_remote_sent_total | | Commands sent to the quorum leader
+                        freshet_metadata_remote_retried_total | | Commands retried
+                        freshet_metadata_remote_lost_total | | Commands whose outcome is unknown
+                        freshet_metadata_remote_waiting | | Commands waiting for the quorum leader
+                        freshet_handover_moved_total | | Partitions handed over to other brokers
+                        freshet_handover_parked_seconds | | Time that writes were paused during a handover
+                        freshet_handover_unparked_total | | Partitions that stayed on this broker after an aborted handover
+                        freshet_handover_indeterminate_total | | Handovers whose outcome was unknown and had to be looked up
+                        """),
+                part("Tables", """
+                        freshet_table_age_seconds | topic | Maximum time that new records may have been waiting to be published. Alert when it is several times `table.lag.ms`
+                        freshet_table_append_to_visible_seconds | topic | Histogram, per commit, of the maximum time that a record may have waited since it was appended or since this broker took over the table
+                        freshet_table_event_to_visible_seconds | topic | Histogram, per commit, of the age of the oldest record, based on its timestamp
+                        freshet_table_paused | topic | 1 if the table needs operator action or an operator paused it; `freshet table info` shows the reason
+                        freshet_table_rows_total | topic | Rows committed
+                        freshet_table_commits_total | topic | Commits that added rows or skipped offset gaps
+                        freshet_table_files_total | topic | Data files and delete files added by commits
+                        freshet_table_conflicts_total | topic | Commits rejected because another writer had changed the table's offsets
+                        freshet_table_failures_total | topic | Failed publishing rounds; the next round resumes from the table's committed offsets
                         """));
     }
 }

@@ -13,102 +13,122 @@ import java.util.List;
  */
 public enum Series {
     BYTES_IN(COUNTER, "kafka_server_brokertopicmetrics_bytesin", "Bytes appended", "topic"),
-    BYTES_OUT(COUNTER, "kafka_server_brokertopicmetrics_bytesout", "Bytes of records sent to consumers", "topic"),
+    BYTES_OUT(COUNTER, "kafka_server_brokertopicmetrics_bytesout", "Record bytes sent to consumers", "topic"),
     MESSAGES_IN(COUNTER, "kafka_server_brokertopicmetrics_messagesin", "Records appended", "topic"),
     PRODUCE_REQUESTS(
             COUNTER,
             "kafka_server_brokertopicmetrics_totalproducerequests",
-            "Produce requests, once for each partition that they name",
+            "Produce requests, counted once per partition",
             "topic"),
     FETCH_REQUESTS(
             COUNTER,
             "kafka_server_brokertopicmetrics_totalfetchrequests",
-            "Fetch requests, once for each partition that they read",
+            "Fetch requests, counted once per partition",
             "topic"),
     FAILED_PRODUCE_REQUESTS(
             COUNTER,
             "kafka_server_brokertopicmetrics_failedproducerequests",
-            "Those of them that were refused or failed",
+            "Produce requests that were rejected or failed, counted once per partition",
             "topic"),
     FAILED_FETCH_REQUESTS(
-            COUNTER, "kafka_server_brokertopicmetrics_failedfetchrequests", "Those of them that failed", "topic"),
+            COUNTER,
+            "kafka_server_brokertopicmetrics_failedfetchrequests",
+            "Fetch requests that failed, counted once per partition",
+            "topic"),
 
     LEADER_COUNT(GAUGE, "kafka_server_replicamanager_leadercount", "Partitions that this broker leads"),
     PARTITION_COUNT(
-            GAUGE, "kafka_server_replicamanager_partitioncount", "The same: no broker holds copies of another's"),
-    UNDER_REPLICATED(GAUGE, "kafka_server_replicamanager_underreplicatedpartitions", "0: the object store replicates"),
-    UNDER_MIN_ISR_COUNT(GAUGE, "kafka_server_replicamanager_underminisrpartitioncount", "0"),
-    OFFLINE_LOG_DIRECTORIES(
-            GAUGE, "kafka_log_logmanager_offlinelogdirectorycount", "WAL lanes of this broker that have failed"),
+            GAUGE,
+            "kafka_server_replicamanager_partitioncount",
+            "Partitions on this broker; equal to the leader count because there are no follower replicas"),
+    UNDER_REPLICATED(
+            GAUGE,
+            "kafka_server_replicamanager_underreplicatedpartitions",
+            "Always 0 because the object store handles replication"),
+    UNDER_MIN_ISR_COUNT(GAUGE, "kafka_server_replicamanager_underminisrpartitioncount", "Always 0"),
+    OFFLINE_LOG_DIRECTORIES(GAUGE, "kafka_log_logmanager_offlinelogdirectorycount", "Failed WALs on this broker"),
 
     ACTIVE_CONTROLLER(
             GAUGE,
             "kafka_controller_kafkacontroller_activecontrollercount",
-            "1 on the node that leads the quorum; the sum over all nodes must be 1"),
+            "1 on the active controller; the sum over all nodes must be 1"),
     OFFLINE_PARTITIONS(
             GAUGE,
             "kafka_controller_kafkacontroller_offlinepartitionscount",
-            "Partitions without a leader; this and the next four are 0 on all nodes but the active controller"),
-    ACTIVE_BROKERS(GAUGE, "kafka_controller_kafkacontroller_activebrokercount", "Brokers that serve"),
-    FENCED_BROKERS(GAUGE, "kafka_controller_kafkacontroller_fencedbrokercount", "Registered brokers that do not"),
-    GLOBAL_TOPICS(GAUGE, "kafka_controller_kafkacontroller_globaltopiccount", "Topics of the cluster"),
-    GLOBAL_PARTITIONS(GAUGE, "kafka_controller_kafkacontroller_globalpartitioncount", "Partitions of the cluster"),
+            "Partitions without a leader; 0 except on the active controller"),
+    ACTIVE_BROKERS(
+            GAUGE,
+            "kafka_controller_kafkacontroller_activebrokercount",
+            "Active brokers; 0 except on the active controller"),
+    FENCED_BROKERS(
+            GAUGE,
+            "kafka_controller_kafkacontroller_fencedbrokercount",
+            "Registered brokers that are fenced; 0 except on the active controller"),
+    GLOBAL_TOPICS(
+            GAUGE,
+            "kafka_controller_kafkacontroller_globaltopiccount",
+            "Topics in the cluster; 0 except on the active controller"),
+    GLOBAL_PARTITIONS(
+            GAUGE,
+            "kafka_controller_kafkacontroller_globalpartitioncount",
+            "Partitions in the cluster; 0 except on the active controller"),
     UNCLEAN_ELECTIONS(
             COUNTER,
             "kafka_controller_controllerstats_uncleanleaderelections",
-            "Elections that gave up what only a dead broker had, while this node was the active controller"),
+            "Unclean leader elections, which discard records held only by a failed broker, while this node was the"
+                    + " active controller"),
 
-    REQUESTS(COUNTER, "kafka_network_requestmetrics_requests", "Requests answered, by API", "request"),
+    REQUESTS(COUNTER, "kafka_network_requestmetrics_requests", "Completed requests, by API", "request"),
     TOTAL_TIME(
             GAUGE,
             "kafka_network_requestmetrics_totaltimems",
-            "From the complete request to the written answer, in ms, over the last one or two minutes",
+            "Time from receiving a complete request to sending its response, in ms, over the last one to two minutes",
             "request",
             "quantile"),
     QUEUE_TIME(
             GAUGE,
             "kafka_network_requestmetrics_requestqueuetimems",
-            "Of that: held back behind earlier requests, or by a quota",
+            "Time that a request waits behind earlier requests or is throttled by a quota, in ms",
             "request",
             "quantile"),
     LOCAL_TIME(
             GAUGE,
             "kafka_network_requestmetrics_localtimems",
-            "Of that: on the thread that took the request",
+            "Time that a request is processed on the thread that received it, in ms",
             "request",
             "quantile"),
     REMOTE_TIME(
             GAUGE,
             "kafka_network_requestmetrics_remotetimems",
-            "Of that: waiting for the write-ahead log, for records, or for other nodes",
+            "Time that a request waits for the WAL, for records or for other nodes, in ms",
             "request",
             "quantile"),
     RESPONSE_QUEUE_TIME(
             GAUGE,
             "kafka_network_requestmetrics_responsequeuetimems",
-            "Of that: waiting for the answers to earlier requests",
+            "Time that a response waits for the responses to earlier requests, in ms",
             "request",
             "quantile"),
     SEND_TIME(
             GAUGE,
             "kafka_network_requestmetrics_responsesendtimems",
-            "Of that: until the socket had taken the answer",
+            "Time to write a response to the socket, in ms",
             "request",
             "quantile"),
     CONNECTIONS(GAUGE, "kafka_server_socket_server_metrics_connection_count", "Open connections", "listener"),
     NETWORK_IDLE(
             GAUGE,
             "kafka_network_socketserver_networkprocessoravgidle_percent",
-            "Share of time, 0 to 1, in which the threads that read, serve and answer requests were idle"),
+            "Fraction of time (0 to 1) that the network threads are idle"),
     HANDLER_IDLE(
             GAUGE,
             "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
-            "The same: these threads also do the work"),
+            "Equal to the network thread idle fraction because the same threads handle requests"),
 
     RAFT_STATE(
             GAUGE,
             "kafka_server_raftmetrics_current_state",
-            "1 for the node's present role in the quorum",
+            "1 for the node's current role in the quorum",
             "current_state"),
 
     GROUP_COUNT(
@@ -118,59 +138,80 @@ public enum Series {
     GROUP_OFFSET_SUM(
             GAUGE,
             "kafka_consumergroup_current_offset_sum",
-            "Sum of the offsets that a group has committed",
+            "Sum of a group's committed offsets",
             "consumergroup",
             "topic"),
     GROUP_LAG_SUM(
-            GAUGE, "kafka_consumergroup_lag_sum", "Records that a group has not read yet", "consumergroup", "topic"),
-    GROUP_MEMBERS(GAUGE, "kafka_consumergroup_members", "Members", "consumergroup"),
+            GAUGE,
+            "kafka_consumergroup_lag_sum",
+            "Consumer lag of a group in records, summed over partitions",
+            "consumergroup",
+            "topic"),
+    GROUP_MEMBERS(GAUGE, "kafka_consumergroup_members", "Members of a group", "consumergroup"),
     GROUP_MAX_LAG_SECONDS(
             GAUGE,
             "kafka_consumergroup_group_max_lag_seconds",
-            "Age of the oldest record that a group has not read",
+            "Age of the oldest record that a group has not consumed",
             "cluster_name",
             "group"),
 
-    CLIENTS_PUSHING(
-            GAUGE, "freshet_clients_pushing", "Clients that push metrics of their own to this broker (KIP-714)"),
+    CLIENTS_PUSHING(GAUGE, "freshet_clients_pushing", "Clients that push metrics to this broker (KIP-714)"),
     CLIENTS_COUNTED(
             COUNTER,
             "freshet_clients_counted",
-            "What all of them have counted, by the name that they give it, such as producer.record.error.total",
+            "Sum of a client counter over all clients, by client metric name, such as producer.record.error.total",
             "metric"),
     CLIENTS_LEVEL(
             GAUGE,
             "freshet_clients_level",
-            "The greatest level that one of them has, such as consumer.fetch.manager.fetch.latency.max",
+            "Maximum of a client gauge over all clients, by client metric name, such as"
+                    + " consumer.fetch.manager.fetch.latency.max",
             "metric"),
 
-    BROKERS(GAUGE, "kafka_brokers", "Brokers that serve; only the one of the lowest id says so"),
+    BROKERS(GAUGE, "kafka_brokers", "Active brokers; reported only by the broker with the lowest id"),
 
-    GC_SECONDS(SUMMARY, "jvm_gc_collection_seconds", "Pauses and work of the garbage collectors", "gc"),
-    THREADS(GAUGE, "jvm_threads_current", "Threads"),
+    GC_SECONDS(
+            SUMMARY,
+            "jvm_gc_collection_seconds",
+            "Time spent in garbage collection, including pauses and concurrent work",
+            "gc"),
+    THREADS(GAUGE, "jvm_threads_current", "Live JVM threads"),
     OPEN_FILES(GAUGE, "process_open_fds", "Open files and sockets"),
     CPU_SECONDS(COUNTER, "process_cpu_seconds", "CPU time of the process"),
 
     TOPIC_PARTITIONS(GAUGE, "kafka_topic_partitions", "Partitions of a topic", Page.PARTITIONS, "topic"),
     CURRENT_OFFSET(
             GAUGE, "kafka_topic_partition_current_offset", "High watermark", Page.PARTITIONS, "topic", "partition"),
-    OLDEST_OFFSET(GAUGE, "kafka_topic_partition_oldest_offset", "Log start", Page.PARTITIONS, "topic", "partition"),
-    LEADER(GAUGE, "kafka_topic_partition_leader", "Id of the leader", Page.PARTITIONS, "topic", "partition"),
-    REPLICAS(GAUGE, "kafka_topic_partition_replicas", "1: the leader", Page.PARTITIONS, "topic", "partition"),
-    IN_SYNC_REPLICA(GAUGE, "kafka_topic_partition_in_sync_replica", "1", Page.PARTITIONS, "topic", "partition"),
-    LEADER_IS_PREFERRED(GAUGE, "kafka_topic_partition_leader_is_preferred", "1", Page.PARTITIONS, "topic", "partition"),
+    OLDEST_OFFSET(
+            GAUGE, "kafka_topic_partition_oldest_offset", "Log start offset", Page.PARTITIONS, "topic", "partition"),
+    LEADER(GAUGE, "kafka_topic_partition_leader", "Broker id of the leader", Page.PARTITIONS, "topic", "partition"),
+    REPLICAS(GAUGE, "kafka_topic_partition_replicas", "Always 1 (the leader)", Page.PARTITIONS, "topic", "partition"),
+    IN_SYNC_REPLICA(GAUGE, "kafka_topic_partition_in_sync_replica", "Always 1", Page.PARTITIONS, "topic", "partition"),
+    LEADER_IS_PREFERRED(
+            GAUGE, "kafka_topic_partition_leader_is_preferred", "Always 1", Page.PARTITIONS, "topic", "partition"),
     UNDER_REPLICATED_PARTITION(
-            GAUGE, "kafka_topic_partition_under_replicated_partition", "0", Page.PARTITIONS, "topic", "partition"),
-    LOG_SIZE(GAUGE, "kafka_log_log_size", "Bytes in objects and WAL", Page.PARTITIONS, "topic", "partition"),
-    LOG_START(GAUGE, "kafka_log_log_logstartoffset", "Log start", Page.PARTITIONS, "topic", "partition"),
-    LOG_END(GAUGE, "kafka_log_log_logendoffset", "Log end", Page.PARTITIONS, "topic", "partition"),
-    UNDER_MIN_ISR(GAUGE, "kafka_cluster_partition_underminisr", "0", Page.PARTITIONS, "topic", "partition"),
-    AT_MIN_ISR(GAUGE, "kafka_cluster_partition_atminisr", "0", Page.PARTITIONS, "topic", "partition"),
-    REPLICAS_COUNT(GAUGE, "kafka_cluster_partition_replicascount", "1", Page.PARTITIONS, "topic", "partition"),
+            GAUGE,
+            "kafka_topic_partition_under_replicated_partition",
+            "Always 0",
+            Page.PARTITIONS,
+            "topic",
+            "partition"),
+    LOG_SIZE(
+            GAUGE,
+            "kafka_log_log_size",
+            "Size of the partition in the object store and the WAL, in bytes",
+            Page.PARTITIONS,
+            "topic",
+            "partition"),
+    LOG_START(GAUGE, "kafka_log_log_logstartoffset", "Log start offset", Page.PARTITIONS, "topic", "partition"),
+    LOG_END(GAUGE, "kafka_log_log_logendoffset", "Log end offset", Page.PARTITIONS, "topic", "partition"),
+    UNDER_MIN_ISR(GAUGE, "kafka_cluster_partition_underminisr", "Always 0", Page.PARTITIONS, "topic", "partition"),
+    AT_MIN_ISR(GAUGE, "kafka_cluster_partition_atminisr", "Always 0", Page.PARTITIONS, "topic", "partition"),
+    REPLICAS_COUNT(GAUGE, "kafka_cluster_partition_replicascount", "Always 1", Page.PARTITIONS, "topic", "partition"),
     GROUP_OFFSET(
             GAUGE,
             "kafka_consumergroup_current_offset",
-            "The offset that a group has committed",
+            "Committed offset of a group",
             Page.PARTITIONS,
             "consumergroup",
             "topic",
@@ -178,7 +219,7 @@ public enum Series {
     GROUP_LAG(
             GAUGE,
             "kafka_consumergroup_lag",
-            "Records that a group has not read yet",
+            "Consumer lag of a group in records",
             Page.PARTITIONS,
             "consumergroup",
             "topic",
@@ -186,7 +227,7 @@ public enum Series {
     GROUP_LAG_SECONDS(
             GAUGE,
             "kafka_consumergroup_group_lag_seconds",
-            "Age of the first record that a group has not read",
+            "Age of the first record that a group has not consumed",
             Page.PARTITIONS,
             "cluster_name",
             "group",

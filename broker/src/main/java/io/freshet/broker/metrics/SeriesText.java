@@ -66,7 +66,7 @@ public final class SeriesText {
         gauges.forEach((series, points) -> all.add(new GaugeSnapshot(about(series), points)));
         summaries.forEach((series, points) -> all.add(new SummarySnapshot(about(series), points)));
         others.forEach((name, value) -> all.add(new GaugeSnapshot(
-                new MetricMetadata(name, "Of Kafka's Raft client"),
+                new MetricMetadata(name, "Metric of Kafka's Raft client"),
                 List.of(new GaugeDataPointSnapshot(value, Labels.EMPTY, null)))));
         PrometheusTextFormatWriter.create().write(out, new MetricSnapshots(all), EscapingScheme.UNDERSCORE_ESCAPING);
     }

@@ -78,7 +78,7 @@ public final class DeleteRecordsHandler implements RequestHandler {
             Scheduler.Cancellable limit = scheduler.schedule(
                     RequestTimeouts.atLeast(body.data().timeoutMs()),
                     () -> expired.completeExceptionally(
-                            new TimeoutException("The log start did not move in time; ask again")));
+                            new TimeoutException("Timed out waiting for the log start offset to advance; retry")));
             all.whenComplete((done, failure) -> limit.cancel());
         }
         Replies.whenDone(request, all, done -> new DeleteRecordsResponse(answer));
@@ -115,19 +115,18 @@ public final class DeleteRecordsHandler implements RequestHandler {
     private CompletableFuture<Long> delete(TopicPartition id, long requestedOffset) {
         try {
             if (Topic.isInternal(id.topic())) {
-                throw new InvalidTopicException(
-                        "Records of the internal topic " + id.topic() + " are not for deletion");
+                throw new InvalidTopicException("Records of internal topic " + id.topic() + " cannot be deleted");
             }
             PartitionQueries log = partitions.require(id, Uuid.ZERO_UUID, Optional.empty());
             if (!topicConfigs.apply(id.topic()).delete) {
-                throw new PolicyViolationException(
-                        "cleanup.policy of " + id.topic() + " has no 'delete'; add it before deleting records");
+                throw new PolicyViolationException("The cleanup.policy of topic " + id.topic()
+                        + " does not include 'delete'. Add it before deleting records.");
             }
             long highWatermark = log.highWatermark();
             long offset = requestedOffset == DeleteRecordsRequest.HIGH_WATERMARK ? highWatermark : requestedOffset;
             if (offset < 0 || offset > highWatermark) {
                 throw new OffsetOutOfRangeException(
-                        "Offset " + requestedOffset + " of " + id + " is not within 0.." + highWatermark);
+                        "Offset " + requestedOffset + " of " + id + " is outside the range 0.." + highWatermark);
             }
             return offset <= log.logStartOffset()
                     ? CompletableFuture.completedFuture(log.logStartOffset())

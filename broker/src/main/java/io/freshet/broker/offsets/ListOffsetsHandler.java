@@ -100,11 +100,11 @@ public final class ListOffsetsHandler implements RequestHandler {
     private CompletableFuture<Found> find(ListOffsetsRequest body, TopicPartition id, ListOffsetsPartition wanted) {
         try {
             if (body.duplicatePartitions().contains(id)) {
-                throw Errors.INVALID_REQUEST.exception(id + " occurs twice in one request; name it once");
+                throw Errors.INVALID_REQUEST.exception(id + " appears more than once in the request");
             }
             if (isUnsupported(wanted.timestamp(), body.version())) {
-                throw Errors.UNSUPPORTED_VERSION.exception(
-                        "Time " + wanted.timestamp() + " has no meaning in version " + body.version());
+                throw Errors.UNSUPPORTED_VERSION.exception("Timestamp " + wanted.timestamp()
+                        + " is not supported in ListOffsets version " + body.version());
             }
             Optional<Integer> epoch = wanted.currentLeaderEpoch() == ListOffsetsResponse.UNKNOWN_EPOCH
                     ? Optional.empty()

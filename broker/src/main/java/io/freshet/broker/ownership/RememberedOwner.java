@@ -56,7 +56,7 @@ public final class RememberedOwner {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 "Cannot " + what + " " + directory.resolve(FILE) + ": " + e
-                        + "; check the disk and the directory's rights",
+                        + ". Check the disk and the directory permissions.",
                 e);
     }
 }

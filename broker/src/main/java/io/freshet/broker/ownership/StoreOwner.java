@@ -48,7 +48,7 @@ public record StoreOwner(String clusterId, long lossAcceptedTo, StoreMark mark) 
         }
         throw new FreshetException(
                 ErrorKind.CORRUPT,
-                where + " does not say whose the store is in a format that this program knows; use a newer program, or"
-                        + " restore it");
+                where + " does not identify the owner of the object store in a format that this version supports."
+                        + " Use a newer version, or restore it.");
     }
 }

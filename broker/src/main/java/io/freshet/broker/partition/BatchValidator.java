@@ -107,7 +107,7 @@ final class BatchValidator {
         } catch (RuntimeException | Error e) {
             // Decompressors and parsers fail in ways of their own, snappy's with an Error; it is the sender's mistake.
             throw new InvalidRecordException(
-                    "The records of a batch for " + partition + " cannot be read: " + e.getMessage(), e);
+                    "Failed to read the records of a batch for " + partition + ": " + e.getMessage(), e);
         }
         if (result.messageSizeMaybeChanged()) {
             for (MutableRecordBatch batch : result.validatedRecords().batches()) {
@@ -157,13 +157,13 @@ final class BatchValidator {
                     && batch.magic() >= RecordBatch.MAGIC_VALUE_V2
                     && batch.baseOffset() != 0) {
                 throw new InvalidRecordException("A batch for " + partition + " has base offset " + batch.baseOffset()
-                        + "; producers must send 0");
+                        + ", but producers must send base offset 0");
             }
             checkSize(batch.sizeInBytes(), config);
             if (!batch.isValid()) {
                 rejections.recordInvalidChecksums();
                 throw new CorruptRecordException("A batch for " + partition + " does not match its CRC "
-                        + batch.checksum() + "; it was damaged on the way, send it again");
+                        + batch.checksum() + ". It was corrupted in transit; retry.");
             }
             validBytes += batch.sizeInBytes();
             CompressionType codec = codecOf(batch);
@@ -172,8 +172,9 @@ final class BatchValidator {
             }
         }
         if (validBytes == 0 || validBytes != records.sizeInBytes()) {
-            throw new CorruptRecordException("Records for " + partition + " hold " + validBytes
-                    + " bytes of whole batches out of " + records.sizeInBytes() + "; send whole batches");
+            throw new CorruptRecordException(
+                    "Records for " + partition + " contain only " + validBytes + " bytes of complete batches out of "
+                            + records.sizeInBytes() + " bytes. Send complete batches only.");
         }
         return source;
     }
@@ -191,13 +192,13 @@ final class BatchValidator {
             }
             int count = BatchHeader.recordCount(bytes, bytes.position());
             if (count > Math.max(MAX_COMPRESSED_RECORDS, config.maxMessageSize())) {
-                throw new RecordTooLargeException("A compressed batch for " + partition + " claims " + count
-                        + " records; send at most " + MAX_COMPRESSED_RECORDS + " in one");
+                throw new RecordTooLargeException("A compressed batch for " + partition + " declares " + count
+                        + " records, but the maximum is " + MAX_COMPRESSED_RECORDS + " per batch");
             }
             bytes.position(bytes.position() + BatchHeader.HEADER_BYTES);
             if (DecompressionBound.exceeds(source, bytes, limitBytes)) {
-                throw new RecordTooLargeException("A compressed batch for " + partition + " holds more than "
-                        + limitBytes + " bytes; send smaller batches or raise max.decompressed.message.bytes");
+                throw new RecordTooLargeException("A compressed batch for " + partition + " decompresses to more than "
+                        + limitBytes + " bytes. Send smaller batches or increase max.decompressed.message.bytes.");
             }
         }
     }
@@ -219,14 +220,14 @@ final class BatchValidator {
             return batch.compressionType();
         } catch (IllegalArgumentException e) {
             throw new InvalidRecordException(
-                    "A batch for " + partition + " names a compression that does not exist: " + e.getMessage(), e);
+                    "A batch for " + partition + " has an unknown compression type: " + e.getMessage(), e);
         }
     }
 
     private void checkSize(int sizeBytes, LogConfig config) {
         if (sizeBytes > config.maxMessageSize()) {
-            throw new RecordTooLargeException("A batch for " + partition + " has " + sizeBytes
-                    + " bytes, max.message.bytes is " + config.maxMessageSize());
+            throw new RecordTooLargeException("A batch for " + partition + " is " + sizeBytes
+                    + " bytes, which exceeds max.message.bytes of " + config.maxMessageSize());
         }
     }
 

@@ -18,6 +18,6 @@ public record KafkaTime(Clock clock) implements Time {
 
     @Override
     public void sleep(long ms) {
-        throw new UnsupportedOperationException("No code on this path may sleep");
+        throw new UnsupportedOperationException("Sleeping is not allowed on this code path");
     }
 }

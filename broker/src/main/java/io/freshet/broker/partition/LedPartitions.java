@@ -54,18 +54,19 @@ public record LedPartitions<P extends PartitionLog>(
 
     /** The answer while this broker has not heard from the cluster for so long that another may own the partition. */
     public static NotLeaderOrFollowerException leaseIsOver(@Nullable TopicPartition partition) {
-        return new NotLeaderOrFollowerException("This broker has lost touch with the cluster, another may lead "
-                + partition + " by now; refresh the metadata and retry");
+        return new NotLeaderOrFollowerException(
+                "This broker has lost contact with the controller and may no longer be the leader of " + partition
+                        + "; refresh the metadata and retry");
     }
 
     private static void checkEpoch(TopicPartition partition, int ours, int callers) {
         if (callers < ours) {
-            throw new FencedLeaderEpochException(
-                    partition + " is at leader epoch " + ours + ", after " + callers + "; refresh the metadata");
+            throw new FencedLeaderEpochException(partition + " has leader epoch " + ours
+                    + ", which is newer than the requested epoch " + callers + "; refresh the metadata");
         }
         if (callers > ours) {
-            throw new UnknownLeaderEpochException(
-                    partition + " is at leader epoch " + ours + " here, before " + callers + "; retry");
+            throw new UnknownLeaderEpochException(partition + " has leader epoch " + ours
+                    + " on this broker, which is older than the requested epoch " + callers + "; retry");
         }
     }
 
@@ -73,7 +74,7 @@ public record LedPartitions<P extends PartitionLog>(
         TopicImage topic = image.get().topics().getTopic(partition.topic());
         if (topic != null && topic.partitions().containsKey(partition.partition())) {
             return new NotLeaderOrFollowerException(
-                    "This broker does not lead " + partition + "; refresh the metadata");
+                    "This broker is not the leader of " + partition + "; refresh the metadata");
         }
         return new UnknownTopicOrPartitionException(partition + " does not exist");
     }

@@ -27,6 +27,6 @@ public record Ownership(int brokerId, long brokerEpoch) {
 
     @Override
     public String toString() {
-        return "broker " + brokerId + " of epoch " + brokerEpoch;
+        return "broker " + brokerId + " with broker epoch " + brokerEpoch;
     }
 }

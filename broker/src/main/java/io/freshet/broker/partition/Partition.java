@@ -237,8 +237,9 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
             return CompletableFuture.failedFuture(unavailable());
         }
         if (offset < stream.startOffset() || offset > stream.endOffset()) {
-            return CompletableFuture.failedFuture(new OffsetOutOfRangeException("Offset " + offset + " of "
-                    + id.topicPartition() + " is outside " + stream.startOffset() + ".." + stream.endOffset()));
+            return CompletableFuture.failedFuture(
+                    new OffsetOutOfRangeException("Offset " + offset + " of " + id.topicPartition()
+                            + " is outside the range " + stream.startOffset() + ".." + stream.endOffset()));
         }
         CompletableFuture<StreamRead> read = stream.read(offset, maxBytes, maxOffset, minOneBatch);
         return read.isDone() && !read.isCompletedExceptionally()
@@ -298,7 +299,8 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
                 throw new FreshetException(
                         ErrorKind.UNAVAILABLE,
                         id
-                                + " failed: its state counts appends that are lost; seal its stream when it was opened again");
+                                + " failed and its state includes lost appends; its stream cannot be sealed"
+                                + " until the partition is reopened");
             }
             return new SegmentCheckpoint(
                     stream.endOffset(),
@@ -314,7 +316,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     public CompletableFuture<Void> trim(long offset) {
         if (offset > highWatermark()) {
             return CompletableFuture.failedFuture(new OffsetOutOfRangeException("Cannot delete records of "
-                    + id.topicPartition() + " up to " + offset + ": the high watermark is " + highWatermark()));
+                    + id.topicPartition() + " up to offset " + offset + ": the high watermark is " + highWatermark()));
         }
         if (offset <= stream.startOffset()) {
             return CompletableFuture.completedFuture(null);
@@ -504,13 +506,13 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         }
         if (intake != Intake.OPEN) {
             throw new NotLeaderOrFollowerException(
-                    id.topicPartition() + " is just being handed over to another broker; refresh metadata and retry");
+                    id.topicPartition() + " is being handed over to another broker; refresh the metadata and retry");
         }
     }
 
     private NotLeaderOrFollowerException unavailable() {
-        return new NotLeaderOrFollowerException(
-                id.topicPartition() + " is not served here under leader epoch " + leaderEpoch() + " any more; retry");
+        return new NotLeaderOrFollowerException(id.topicPartition()
+                + " is no longer served by this broker in leader epoch " + leaderEpoch() + "; retry");
     }
 
     private void completed(Pending pending, @Nullable FreshetException failure) {

@@ -112,7 +112,10 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
     public void onChange(MetadataDelta delta, MetadataImage image) {
         if (!ownership.isCurrent(image)) {
             if (!slots.isEmpty()) {
-                LOG.error("{} was replaced or taken out of the cluster; it serves no partition any more", ownership);
+                LOG.error(
+                        "The registration of {} was replaced or removed from the cluster; it no longer serves any"
+                                + " partitions",
+                        ownership);
                 close();
             }
             return;
@@ -163,7 +166,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
         StreamLog stream = partition.stream();
         String lane = lanes.apply(partition.id().topic());
         if (!lane.equals(stream.lane())) {
-            LOG.debug("{} changes from WAL lane {} to {}", partition.id(), stream.lane(), lane);
+            LOG.debug("Switching {} from WAL lane {} to {}", partition.id(), stream.lane(), lane);
             stream.useLane(lane);
         }
     }
@@ -172,7 +175,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
         OptionalLong streamId =
                 manifests.streamId(slot.id.topicId(), slot.id.topicPartition().partition());
         if (streamId.isEmpty()) {
-            LOG.warn("{} has no stream yet; looking again in {} ms", slot.id, REOPEN_DELAY_MS);
+            LOG.warn("{} has no stream yet; retrying in {} ms", slot.id, REOPEN_DELAY_MS);
             reopenLater(slot);
             return;
         }
@@ -185,7 +188,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
         }
         opening.whenComplete((stream, error) -> {
             if (error != null) {
-                LOG.warn("Opening {} failed; trying again in {} ms", slot.id, REOPEN_DELAY_MS, error);
+                LOG.warn("Failed to open {}; retrying in {} ms", slot.id, REOPEN_DELAY_MS, error);
                 reopenLater(slot);
                 return;
             }
@@ -198,7 +201,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
         try {
             partition = Partition.open(slot.id, stream, context);
         } catch (RuntimeException e) {
-            LOG.error("{} was not opened: its state could not be rebuilt", slot.id, e);
+            LOG.error("Failed to open {} because its state could not be rebuilt", slot.id, e);
             stream.close(false);
             reopenLater(slot);
             return;
@@ -297,7 +300,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
                 }
                 slot.partition = null;
             }
-            LOG.error("{} failed; it opens again in {} ms", slot.id, REOPEN_DELAY_MS);
+            LOG.error("Partition {} failed; reopening it in {} ms", slot.id, REOPEN_DELAY_MS);
             listeners.forEach(listener -> listener.onClosed(slot.id.topicPartition(), slot.leaderEpoch, false));
             ((Partition) log).close(false);
             reopenLater(slot);
@@ -314,7 +317,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
             if (opened == null) {
                 throw new io.freshet.common.FreshetException(
                         io.freshet.common.ErrorKind.UNAVAILABLE,
-                        "The partition is still opening; seal its stream later");
+                        "The partition is still opening, so its stream cannot be sealed yet");
             }
             return opened.checkpoint();
         }

@@ -99,23 +99,23 @@ final class ProducerSnapshots {
         try {
             byte version = in.get();
             if (version != VERSION && version != CLEANED_VERSION) {
-                throw corrupt("has version " + version + ", known are up to " + CLEANED_VERSION);
+                throw corrupt("has version " + version + ", but the highest supported version is " + CLEANED_VERSION);
             }
             if (version == CLEANED_VERSION && in.getLong() < 0) {
-                throw corrupt("was cleaned up to a negative offset");
+                throw corrupt("has a negative cleaned offset");
             }
             int count = in.getInt();
             if (count < 0) {
-                throw corrupt("claims " + count + " producers");
+                throw corrupt("declares an invalid count of " + count + " producers");
             }
             for (int i = 0; i < count; i++) {
                 readProducer(in, target);
             }
             if (in.hasRemaining()) {
-                throw corrupt("has " + in.remaining() + " bytes after its last producer");
+                throw corrupt("has " + in.remaining() + " trailing bytes after its last producer");
             }
         } catch (BufferUnderflowException e) {
-            throw corrupt("ends after " + snapshot.length + " bytes, before its last producer");
+            throw corrupt("is truncated after " + snapshot.length + " bytes, before its last producer");
         }
     }
 
@@ -133,7 +133,7 @@ final class ProducerSnapshots {
             return;
         }
         if (batches < 0 || batches > MAX_BATCHES) {
-            throw corrupt("claims " + batches + " batches of producer " + producerId);
+            throw corrupt("declares an invalid count of " + batches + " batches for producer " + producerId);
         }
         ProducerAppendInfo appends = target.prepareUpdate(producerId, AppendOrigin.REPLICATION);
         for (int i = 0; i < batches; i++) {

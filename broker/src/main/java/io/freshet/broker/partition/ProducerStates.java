@@ -123,8 +123,9 @@ final class ProducerStates {
         if (manager.producerStateManagerConfig().transactionVerificationEnabled()
                 && !batch.isControlBatch()
                 && !expected.verify(guard)) {
-            throw new InvalidTxnStateException("Producer " + batch.producerId() + " of epoch " + batch.producerEpoch()
-                    + " has no transaction with this partition (any more); abort the transaction and retry");
+            throw new InvalidTxnStateException("Producer " + batch.producerId() + " with epoch " + batch.producerEpoch()
+                    + " has no ongoing transaction that includes this partition. Abort the transaction and"
+                    + " retry.");
         }
     }
 
@@ -132,7 +133,7 @@ final class ProducerStates {
         ProducerStateEntry known = manager.activeProducers().get(producerId);
         if (known != null && epoch < known.producerEpoch()) {
             throw new InvalidProducerEpochException("Epoch " + epoch + " of producer " + producerId
-                    + " is over; the last one seen is " + known.producerEpoch());
+                    + " is stale; the last seen epoch is " + known.producerEpoch());
         }
     }
 

@@ -93,7 +93,7 @@ public final class Peers implements AutoCloseable {
                 PATIENCE_MS,
                 () -> answer.completeExceptionally(new FreshetException(
                         ErrorKind.INDETERMINATE,
-                        "Broker " + brokerId + " has not answered within " + PATIENCE_MS / 1000 + " s")));
+                        "Broker " + brokerId + " did not respond within " + PATIENCE_MS / 1000 + " s")));
         answer.whenComplete((value, error) -> patience.cancel());
         return answer;
     }
@@ -104,7 +104,7 @@ public final class Peers implements AutoCloseable {
         PeerRequests requests = node == null ? null : requests();
         if (node == null || requests == null) {
             return CompletableFuture.failedFuture(new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Broker " + brokerId + " cannot be reached now; retry"));
+                    ErrorKind.UNAVAILABLE, "Broker " + brokerId + " is currently unreachable; retry"));
         }
         EnvelopeRequest.Builder envelope =
                 new EnvelopeRequest.Builder(ByteBuffer.wrap(Question.encode(question)), new byte[0], new byte[0]);
@@ -115,7 +115,7 @@ public final class Peers implements AutoCloseable {
         if (response.error() != Errors.NONE || response.responseData() == null) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Broker " + brokerId + " answered with " + response.error() + "; see its log");
+                    "Broker " + brokerId + " returned error " + response.error() + "; check its log");
         }
         return Question.decode(response.responseData(), type);
     }

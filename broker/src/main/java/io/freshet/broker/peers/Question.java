@@ -30,7 +30,7 @@ public record Question(String about, Map<String, String> parameters) {
         try {
             return JSON.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new FreshetException(ErrorKind.INTERNAL, "Cannot write " + value.getClass() + " as JSON", e);
+            throw new FreshetException(ErrorKind.INTERNAL, "Failed to serialize " + value.getClass() + " as JSON", e);
         }
     }
 
@@ -47,7 +47,8 @@ public record Question(String about, Map<String, String> parameters) {
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Not a " + type.getSimpleName() + " in JSON; use the same version on all nodes",
+                    "Failed to parse a " + type.getSimpleName()
+                            + " from JSON. Make sure that all nodes run the same version.",
                     e);
         }
     }

@@ -21,7 +21,8 @@ public record AppendTargets(LedPartitions<Partition> led, Predicate<TopicPartiti
     Partition require(TopicPartition partition) {
         Partition log = led.require(partition, Uuid.ZERO_UUID, Optional.empty());
         if (log.isFailed()) {
-            throw new NotLeaderOrFollowerException(partition + " is not open here; refresh the metadata and retry");
+            throw new NotLeaderOrFollowerException(
+                    partition + " is not open on this broker; refresh the metadata and retry");
         }
         return log;
     }

@@ -108,7 +108,7 @@ final class PendingProduce {
             return false;
         }
         for (Slot slot : slots) {
-            slot.failed(new TimeoutException("The append did not become durable within the request's timeout"));
+            slot.failed(new TimeoutException("The append did not become durable within the request timeout"));
         }
         return true;
     }
@@ -118,7 +118,7 @@ final class PendingProduce {
         for (Slot slot : slots) {
             Throwable failure = slot.failure;
             if (failure != null) {
-                LOG.info("A produce request with acks=0 failed, closing its connection: {}", failure.toString());
+                LOG.info("Closing the connection because a produce request with acks=0 failed: {}", failure.toString());
                 request.disconnect("a produce request with acks=0 failed");
                 return;
             }
@@ -231,7 +231,7 @@ final class PendingProduce {
             failure = error;
             Errors code = KafkaErrors.recordCodeOf(error);
             if (code == Errors.UNKNOWN_SERVER_ERROR) {
-                LOG.error("Appending to {} failed unexpectedly", partition, error);
+                LOG.error("Unexpected error while appending to {}", partition, error);
             }
             TopicTraffic topic = traffic;
             if (topic != null) {

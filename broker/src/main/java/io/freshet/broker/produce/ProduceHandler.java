@@ -213,7 +213,7 @@ public final class ProduceHandler implements RequestHandler {
 
     private static void checkAcks(short acks) {
         if (acks < ACKS_ALL || acks > 1) {
-            throw new InvalidRequiredAcksException("acks is " + acks + "; it must be 0, 1 or -1 (all)");
+            throw new InvalidRequiredAcksException("Invalid acks value " + acks + "; it must be 0, 1 or -1 (all)");
         }
     }
 
@@ -222,7 +222,7 @@ public final class ProduceHandler implements RequestHandler {
         if (request.header().apiVersion() >= TOPIC_ID_VERSION) {
             name = topic.topicId().equals(Uuid.ZERO_UUID) ? null : partitions.topicName(topic.topicId());
             if (name == null) {
-                throw new UnknownTopicIdException("There is no topic with the id " + topic.topicId());
+                throw new UnknownTopicIdException("Unknown topic id " + topic.topicId());
             }
         }
         return new TopicPartition(name, partition);
@@ -231,7 +231,7 @@ public final class ProduceHandler implements RequestHandler {
     private static void checkWritable(KafkaRequest request, TopicPartition target) {
         if (Topic.isInternal(target.topic())
                 && !ADMIN_CLIENT_ID.equals(request.header().clientId())) {
-            throw new InvalidTopicException("Clients may not write to the internal topic " + target.topic());
+            throw new InvalidTopicException("Cannot append to internal topic " + target.topic());
         }
     }
 
@@ -240,7 +240,7 @@ public final class ProduceHandler implements RequestHandler {
                 && partition.records() instanceof MemoryRecords records
                 && records.batches().iterator().next().isTransactional()) {
             throw new TransactionalIdAuthorizationException(
-                    "A transactional batch came without a transactional id; set transactional.id");
+                    "Received a transactional batch without a transactional id. Set transactional.id.");
         }
     }
 
@@ -251,7 +251,7 @@ public final class ProduceHandler implements RequestHandler {
         try {
             ProduceRequest.validateRecords(request.header().apiVersion(), partition.records());
         } catch (IllegalArgumentException e) {
-            throw new InvalidRecordException("A batch names a compression that does not exist: " + e.getMessage(), e);
+            throw new InvalidRecordException("A batch has an unknown compression type: " + e.getMessage(), e);
         }
     }
 
@@ -267,8 +267,8 @@ public final class ProduceHandler implements RequestHandler {
             Replies.fail(
                     late.request,
                     new TimeoutException(
-                            "Storage waited for uploads until the request's timeout was over; nothing was appended,"
-                                    + " retry"));
+                            "The request timed out while storage was waiting for uploads to catch up. No records"
+                                    + " were appended; retry."));
         }
         lookAgain();
         refused.expire(now);

@@ -57,8 +57,9 @@ final class RefusedBatches {
             return;
         }
         if (batch.baseSequence() > earlier.sequence && !isKnown(batch, log)) {
-            throw new NotLeaderOrFollowerException("Producer " + batch.producerId() + " has to send its batch "
-                    + earlier.sequence + " to " + log.id().topicPartition() + " again before later ones; retry");
+            throw new NotLeaderOrFollowerException(
+                    "Producer " + batch.producerId() + " must resend the batch with sequence " + earlier.sequence
+                            + " to " + log.id().topicPartition() + " before it sends later batches; retry");
         }
         refused.remove(key);
     }

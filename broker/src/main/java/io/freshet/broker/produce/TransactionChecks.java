@@ -126,7 +126,7 @@ record TransactionChecks(
     }
 
     private static ApiException unverified(TopicPartition partition, Errors error) {
-        return new NotEnoughReplicasException("Could not verify now that " + partition
-                + " belongs to the transaction, retry; its coordinator said " + error);
+        return new NotEnoughReplicasException("Unable to verify that " + partition
+                + " was added to the transaction; retry. The transaction coordinator returned " + error);
     }
 }

@@ -59,7 +59,7 @@ public final class InitProducerIdHandler implements RequestHandler {
         boolean hasEpoch = body.producerEpoch() != RecordBatch.NO_PRODUCER_EPOCH;
         if (hasId != hasEpoch) {
             throw new InvalidRequestException("Producer id " + body.producerId() + " and epoch " + body.producerEpoch()
-                    + " must be given both or neither");
+                    + " must either both be set or both be unset");
         }
         return hasId ? Optional.of(new ProducerIdAndEpoch(body.producerId(), body.producerEpoch())) : Optional.empty();
     }

@@ -47,7 +47,7 @@ public final class ProducerIds {
         Throwable cause = FreshetException.unwrap(error);
         return cause instanceof ApiException
                 ? cause
-                : new CoordinatorLoadInProgressException("No block of producer ids could be had now; retry", cause);
+                : new CoordinatorLoadInProgressException("Failed to allocate a block of producer ids; retry", cause);
     }
 
     private CompletableFuture<Long> next() {
@@ -62,7 +62,7 @@ public final class ProducerIds {
                 waiters.add(result);
             } else {
                 return CompletableFuture.failedFuture(new CoordinatorLoadInProgressException(
-                        MAX_WAITERS + " producers wait for a producer id already; retry"));
+                        MAX_WAITERS + " producers are already waiting for a producer id; retry"));
             }
             mustAllocate = next == null && !isAllocating && (block == null || isNearlyUsedUp(block));
             isAllocating |= mustAllocate;

@@ -81,8 +81,10 @@ public record ConnectionQuotas(
             } catch (UnknownHostException | IndexOutOfBoundsException | NumberFormatException e) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        SocketServerConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES_CONFIG + " has '" + entry.strip()
-                                + "', which is no address that this machine knows with a number, as in 10.0.0.7:100",
+                        SocketServerConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES_CONFIG + " contains the invalid entry '"
+                                + entry.strip()
+                                + "'. Expected a resolvable address and a connection count, such as"
+                                + " 10.0.0.7:100.",
                         e);
             }
         }
@@ -139,8 +141,8 @@ public record ConnectionQuotas(
                 return;
             }
         } catch (UnknownHostException e) {
-            LOG.debug("{} is no address", address, e);
+            LOG.debug("{} is not a valid address", address, e);
         }
-        LOG.warn("The connection rate of {} has no effect: set it for the client's numeric address", address);
+        LOG.warn("The connection rate quota for {} has no effect. Set it for the client's IP address.", address);
     }
 }

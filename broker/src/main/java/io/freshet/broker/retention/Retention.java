@@ -63,7 +63,7 @@ public final class Retention implements AutoCloseable {
     /** Begins rounds: the first after {@code initialDelayMs}, then every {@code periodMs}. */
     public synchronized void start(long initialDelayMs, long periodMs) {
         if (rounds != null) {
-            throw new IllegalStateException("Retention has been started already");
+            throw new IllegalStateException("Retention has already been started");
         }
         rounds = scheduler.schedule(initialDelayMs, () -> {
             runOnce();
@@ -116,7 +116,7 @@ public final class Retention implements AutoCloseable {
             return;
         }
         LOG.info(
-                "Retention moves the log start of {} to {}, giving up {} segments",
+                "Retention is advancing the log start offset of {} to {} and deleting {} segments",
                 partition.id(),
                 newStartOffset,
                 count);
@@ -144,7 +144,7 @@ public final class Retention implements AutoCloseable {
 
     private void reportFailure(PartitionQueries partition, Throwable failure) {
         failures.increment();
-        LOG.warn("Retention of {} failed; the next round tries again", partition.id(), failure);
+        LOG.warn("Failed to apply retention to {}; retrying in the next round", partition.id(), failure);
     }
 
     /**

@@ -26,7 +26,7 @@ public final class OnDemand<T> implements AutoCloseable {
 
     private synchronized T make() {
         if (closed) {
-            throw new CoordinatorNotAvailableException("This broker is stopping; retry");
+            throw new CoordinatorNotAvailableException("This broker is shutting down; retry");
         }
         T present = made;
         if (present == null) {

@@ -14,7 +14,7 @@ public final class PartitionEnds implements PartitionMetadataClient {
     private final OnDemand<PartitionMetadataClient> kafkas;
 
     public PartitionEnds(Supplier<PartitionMetadataClient> maker) {
-        this.kafkas = new OnDemand<>(maker, client -> Utils.closeQuietly(client, "client for ends of partitions"));
+        this.kafkas = new OnDemand<>(maker, client -> Utils.closeQuietly(client, "partition end offset client"));
     }
 
     @Override

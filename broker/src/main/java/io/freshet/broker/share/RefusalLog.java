@@ -52,7 +52,7 @@ final class RefusalLog {
             return;
         }
         log.warn(
-                "Refused a request about the state of share groups, and {} others since the last such line: {}",
+                "Rejected an invalid share group state request ({} similar warnings suppressed): {}",
                 unsaid.getAndSet(0),
                 MessageFormatter.basicArrayFormat(message, arguments));
     }

@@ -43,12 +43,12 @@ public final class ShareApis implements AutoCloseable {
         return request -> {
             if (!parts.version().supportsShareGroups()) {
                 throw new UnsupportedVersionException("The cluster's " + ShareVersion.FEATURE_NAME
-                        + " is 0 and must be 1 for share groups; raise it with kafka-features.sh");
+                        + " is 0, but share groups require level 1. Upgrade it with kafka-features.sh.");
             }
             try {
                 parts.executor().execute(() -> serve(request, handler));
             } catch (RejectedExecutionException e) {
-                throw new NotLeaderOrFollowerException("This broker has too much to do or is stopping; retry", e);
+                throw new NotLeaderOrFollowerException("This broker is overloaded or shutting down; retry", e);
             }
         };
     }
@@ -64,7 +64,7 @@ public final class ShareApis implements AutoCloseable {
     /** @throws InvalidRequestException for a request that names no group */
     static String requireGroup(@Nullable String group) {
         if (group == null) {
-            throw new InvalidRequestException("The request names no group");
+            throw new InvalidRequestException("The request does not specify a group id");
         }
         return group;
     }
@@ -72,7 +72,7 @@ public final class ShareApis implements AutoCloseable {
     /** @throws InvalidRequestException for a member id that cannot be one */
     static String requireMember(@Nullable String memberId) {
         if (memberId == null || memberId.isEmpty() || memberId.length() > LONGEST_MEMBER_ID) {
-            throw new InvalidRequestException("A member id has 1 to " + LONGEST_MEMBER_ID + " characters");
+            throw new InvalidRequestException("The member id must have 1 to " + LONGEST_MEMBER_ID + " characters");
         }
         return memberId;
     }

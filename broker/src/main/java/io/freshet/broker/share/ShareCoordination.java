@@ -84,7 +84,9 @@ public final class ShareCoordination implements AutoCloseable {
             try {
                 metadata.execute(() -> tell(service, delta, image));
             } catch (RejectedExecutionException e) {
-                LOG.debug("Metadata of offset {} came after the end of the share coordinator", image.offset());
+                LOG.debug(
+                        "Ignoring the metadata image at offset {} because the share coordinator has shut down",
+                        image.offset());
             }
         });
         return new Running(service, metadata, loading);
@@ -103,7 +105,7 @@ public final class ShareCoordination implements AutoCloseable {
                 parts.partitions(),
                 parts.topicConfigs(),
                 (producer, partitions, support) -> CompletableFuture.failedFuture(
-                        new IllegalStateException("The state of share groups is not part of transactions")),
+                        new IllegalStateException("Share group state does not support transactional writes")),
                 elections::onFailed);
         var runtime = new CoordinatorRuntime.Builder<ShareCoordinatorShard, CoordinatorRecord>()
                 .withLogPrefix(name)
@@ -143,7 +145,7 @@ public final class ShareCoordination implements AutoCloseable {
         try {
             service.onMetadataUpdate(delta, image);
         } catch (RuntimeException e) {
-            LOG.error("The share coordinator could not take on metadata of offset {}", image.offset(), e);
+            LOG.error("The share coordinator failed to apply the metadata image at offset {}", image.offset(), e);
         }
     }
 

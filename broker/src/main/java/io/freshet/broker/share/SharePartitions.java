@@ -81,12 +81,11 @@ final class SharePartitions implements AutoCloseable {
     void checkSession(String group, String member, int sessionEpoch, boolean acknowledges) {
         if (sessionEpoch != ShareRequestMetadata.INITIAL_EPOCH) {
             if (!hasSession(group, member)) {
-                throw new ShareSessionNotFoundException(
-                        "Member " + member + " of group " + group + " has no session here; begin one with epoch 0");
+                throw new ShareSessionNotFoundException("Member " + member + " of group " + group
+                        + " has no share session on this broker. Open one with epoch 0.");
             }
         } else if (acknowledges) {
-            throw new InvalidRequestException(
-                    "A request that begins a share session has no records to acknowledge yet");
+            throw new InvalidRequestException("A request that opens a share session must not contain acknowledgements");
         }
     }
 
@@ -114,7 +113,7 @@ final class SharePartitions implements AutoCloseable {
                 manager) {
             deadLetters.stop();
         } catch (Exception e) {
-            LOG.warn("Share partitions did not close cleanly", e);
+            LOG.warn("Failed to close the share partitions cleanly", e);
         }
     }
 }

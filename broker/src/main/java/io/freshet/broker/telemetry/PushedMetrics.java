@@ -52,7 +52,7 @@ record PushedMetrics(Map<String, String> labels, Map<String, Double> counts, Map
         } catch (InvalidProtocolBufferException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The metrics of a client are not in OpenTelemetry's format: " + e.getMessage(),
+                    "The pushed client metrics are not in OpenTelemetry format: " + e.getMessage(),
                     e);
         }
         return pushed;

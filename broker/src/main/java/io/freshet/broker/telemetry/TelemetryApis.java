@@ -75,7 +75,8 @@ public final class TelemetryApis implements MetadataNode.ImageListener, AutoClos
         Subscriptions known = subscriptions;
         if (known == null) {
             if (isClosed) {
-                throw new FreshetException(ErrorKind.UNAVAILABLE, "This broker is stopping; push to another one");
+                throw new FreshetException(
+                        ErrorKind.UNAVAILABLE, "This broker is shutting down; push metrics to another broker");
             }
             ClientTelemetryExporterPlugin exporters = new ClientTelemetryExporterPlugin();
             exporters.add(pushes);
@@ -113,7 +114,7 @@ public final class TelemetryApis implements MetadataNode.ImageListener, AutoClos
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            throw new FreshetException(ErrorKind.INTERNAL, "The timer of clients' telemetry did not stop", e);
+            throw new FreshetException(ErrorKind.INTERNAL, "Failed to stop the client telemetry timer", e);
         } finally {
             known.metrics.close();
         }

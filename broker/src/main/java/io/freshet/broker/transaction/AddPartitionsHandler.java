@@ -57,7 +57,7 @@ final class AddPartitionsHandler implements RequestHandler {
         for (AddPartitionsToTxnTransaction transaction : body.data().transactions()) {
             String id = transaction.transactionalId();
             if (id == null || id.isEmpty()) {
-                throw new InvalidRequestException("A transaction needs a transactional.id");
+                throw new InvalidRequestException("A transaction requires a transactional.id");
             }
             Set<TopicPartition> added = new HashSet<>(partitions.get(id));
             Map<TopicPartition, Errors> refused = refused(added, isWritable);

@@ -162,7 +162,11 @@ public final class MarkerDelivery {
             return peers.send(node.get(), new WriteTxnMarkersRequest.Builder(List.of(marker)))
                     .handle((response, failure) -> {
                         if (failure != null) {
-                            LOG.debug("Broker {} was not told the end of a transaction of {}", leader, id, failure);
+                            LOG.debug(
+                                    "Failed to send transaction markers to broker {} for transactional id {}",
+                                    leader,
+                                    id,
+                                    failure);
                             return Map.of();
                         }
                         return ((WriteTxnMarkersResponse) response)
@@ -176,10 +180,15 @@ public final class MarkerDelivery {
                 case NONE -> missing.remove(partition);
                 case INVALID_PRODUCER_EPOCH -> {
                     // The id is not given to a newer epoch before all partitions know the end: this one knew it.
-                    LOG.info("{} knows the end of {}'s transaction already", partition, id);
+                    LOG.info("Partition {} already has the transaction marker for transactional id {}", partition, id);
                     missing.remove(partition);
                 }
-                default -> LOG.debug("{} did not take the end of {}'s transaction: {}", partition, id, error);
+                default ->
+                    LOG.debug(
+                            "Partition {} rejected the transaction marker for transactional id {}: {}",
+                            partition,
+                            id,
+                            error);
             }
         }
     }

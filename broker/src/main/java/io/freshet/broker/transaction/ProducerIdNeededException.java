@@ -8,7 +8,7 @@ final class ProducerIdNeededException extends ApiException {
     private static final long serialVersionUID = 1;
 
     ProducerIdNeededException() {
-        super("A new producer id is needed");
+        super("A new producer id is required");
     }
 
     @Override

@@ -103,7 +103,7 @@ public final class TransactionCoordination implements AutoCloseable {
                         parts.partitions(),
                         parts.topicConfigs(),
                         (producer, partitions, support) -> CompletableFuture.failedFuture(
-                                new IllegalStateException("The state of transactions is not part of transactions")),
+                                new IllegalStateException("Transaction state does not support transactional writes")),
                         elections::onFailed))
                 .withCoordinatorShardBuilderSupplier(() -> new TransactionShardBuilder(this::resume))
                 .withWriteTimeout(Duration.ofMillis(settings.writeTimeoutMs()))
@@ -185,7 +185,7 @@ public final class TransactionCoordination implements AutoCloseable {
                     if (TransactionShard.isEnding(state)) {
                         deliver(id, state);
                         throw new ConcurrentTransactionsException(
-                                "The transaction that " + id + " had under way is being aborted; retry");
+                                "The ongoing transaction of transactional id " + id + " is being aborted; retry");
                     }
                     return new ProducerIdAndEpoch(state.producerId(), state.producerEpoch());
                 });
@@ -281,7 +281,7 @@ public final class TransactionCoordination implements AutoCloseable {
                     ending.remove(id, isFree);
                     isFree.complete(null);
                     if (failure != null) {
-                        LOG.error("The end of a transaction of {} was not completed", id, failure);
+                        LOG.error("Failed to complete the transaction of transactional id {}", id, failure);
                     }
                 });
     }
@@ -294,7 +294,10 @@ public final class TransactionCoordination implements AutoCloseable {
                     if (!mandate.holds()) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    LOG.info("That the transaction of {} is complete could not be written, trying again", id, error);
+                    LOG.info(
+                            "Failed to write the completed transaction state of transactional id {}; retrying",
+                            id,
+                            error);
                     CompletableFuture<@Nullable Void> later = new CompletableFuture<>();
                     parts.scheduler().schedule(LONGEST_WAIT_MS, () -> later.complete(null));
                     return later.thenCompose(now -> complete(id, ended, mandate));
@@ -321,9 +324,12 @@ public final class TransactionCoordination implements AutoCloseable {
                         "abort-late-transaction", id, spare -> shard -> shard.abortLate(id, producer, level(), spare))
                 .whenComplete((state, failure) -> {
                     if (failure != null) {
-                        LOG.warn("The transaction of {} took too long and could not be aborted yet", id, failure);
+                        LOG.warn(
+                                "The transaction of transactional id {} timed out but could not be aborted yet",
+                                id,
+                                failure);
                     } else if (state != null) {
-                        LOG.info("The transaction of {} took longer than its timeout and is aborted", id);
+                        LOG.info("Aborting the transaction of transactional id {} because it timed out", id);
                         deliver(id, state);
                     }
                 });
@@ -332,7 +338,7 @@ public final class TransactionCoordination implements AutoCloseable {
     private void expire() {
         runtime.scheduleWriteAllOperation("expire-transactional-ids", shard -> shard.expire(settings.idExpirationMs()))
                 .forEach(done -> done.exceptionally(failure -> {
-                    LOG.debug("Silent transactional ids were not forgotten yet", failure);
+                    LOG.debug("Failed to expire inactive transactional ids", failure);
                     return null;
                 }));
     }

@@ -156,7 +156,7 @@ final class TransactionQueries {
             return Pattern.compile(text)::matches;
         } catch (PatternSyntaxException e) {
             throw new InvalidRegularExpression(
-                    "The pattern " + text + " for transactional ids is not a regular expression: " + e.getMessage());
+                    "Transactional id pattern " + text + " is not a valid regular expression: " + e.getMessage());
         }
     }
 }

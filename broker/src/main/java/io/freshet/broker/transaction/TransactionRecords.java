@@ -47,7 +47,7 @@ record TransactionRecords(Supplier<TransactionVersion> level)
         }
         throw new FreshetException(
                 ErrorKind.CORRUPT,
-                "A transaction was written in version " + ((UnknownValueVersion) read).version()
-                        + ", which this program does not know; start the newer one again");
+                "A transaction state record has version " + ((UnknownValueVersion) read).version()
+                        + ", which this version of Freshet does not support. Restart with the newer version.");
     }
 }

@@ -111,7 +111,8 @@ final class TransactionShard implements CoordinatorShard<TransactionChange> {
     private TxnTransitMetadata require(String id) {
         TxnTransitMetadata present = transactions.get(id);
         if (present == null) {
-            throw Errors.INVALID_PRODUCER_ID_MAPPING.exception("No producer has begun to use transactional.id " + id);
+            throw Errors.INVALID_PRODUCER_ID_MAPPING.exception(
+                    "No producer has been initialized with transactional.id " + id);
         }
         return present;
     }

@@ -33,8 +33,8 @@ record WriteMarkersHandler(MarkerWriter writer) implements RequestHandler {
 
     private static void check(TxnMarkerEntry marker) {
         if (marker.producerId() < 0 || marker.producerEpoch() < 0) {
-            throw new InvalidRequestException("Nobody has the producer id " + marker.producerId() + " with epoch "
-                    + marker.producerEpoch() + ": both begin at 0");
+            throw new InvalidRequestException("Invalid producer id " + marker.producerId() + " or producer epoch "
+                    + marker.producerEpoch() + ": neither may be negative");
         }
     }
 }

@@ -32,7 +32,7 @@ class ApiRouterTest {
 
         assertThat(sent(new ListGroupsRequest.Builder(new ListGroupsRequestData()).build((short) 4))
                         .disconnected())
-                .isCompletedWithValueMatching(reason -> reason.contains("LIST_GROUPS in version 4"));
+                .isCompletedWithValueMatching(reason -> reason.contains("LIST_GROUPS request with version 4"));
         assertThat(sent(new DeleteGroupsRequest.Builder(new DeleteGroupsRequestData()).build((short) 2))
                         .disconnected())
                 .isDone();
@@ -71,9 +71,9 @@ class ApiRouterTest {
         router.register(ApiKeys.LIST_GROUPS, request -> {});
 
         assertThatThrownBy(() -> router.register(ApiKeys.LIST_GROUPS, request -> {}))
-                .hasMessageContaining("handler already");
+                .hasMessageContaining("already has a handler");
         assertThatThrownBy(() -> router.register(ApiKeys.INIT_PRODUCER_ID, 0, 6, request -> {}))
-                .hasMessageContaining("knows 0 to 5");
+                .hasMessageContaining("supports versions 0 to 5");
     }
 
     @Test

@@ -49,17 +49,17 @@ class CatalogKeysTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "uri=https://c.example | table.catalog.uri needs table.catalog.type",
-                "type=rest | must be as in https://",
-                "type=rest uri=https://me:s3cret@c.example | holds a login",
-                "type=rest uri=https://c.example auth=token | credential is missing",
+                "uri=https://c.example | table.catalog.uri requires table.catalog.type",
+                "type=rest | must be an HTTP or HTTPS URL",
+                "type=rest uri=https://me:s3cret@c.example | must not contain credentials",
+                "type=rest uri=https://c.example auth=token | credential is required",
                 "type=rest uri=https://c.example auth=basic credential=s3cret | two parts",
-                "type=rest uri=https://c.example auth=sigv4 | region is missing",
-                "type=glue | region is missing",
-                "type=glue region=eu-central-1 auth=basic | is for table.catalog.type=rest",
+                "type=rest uri=https://c.example auth=sigv4 | region is required",
+                "type=glue | region is required",
+                "type=glue region=eu-central-1 auth=basic | applies only to table.catalog.type=rest",
                 "type=s3tables region=eu-central-1 warehouse=orders | the ARN of a table bucket",
-                "type=jdbc uri=postgresql://db | must be a JDBC address",
-                "type=jdbc uri=jdbc:postgresql://db/t?password=s3cret | holds a password",
+                "type=jdbc uri=postgresql://db | must be a JDBC URL",
+                "type=jdbc uri=jdbc:postgresql://db/t?password=s3cret | must not contain a password",
                 "type=jdbc uri=jdbc:postgresql://db/t credential=s3cret | two parts"
             })
     void whatCannotWorkIsRefusedWithTheReasonAndWithoutSecrets(String settings, String reason) {

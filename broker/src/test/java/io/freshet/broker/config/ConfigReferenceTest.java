@@ -17,7 +17,7 @@ class ConfigReferenceTest {
             Files.writeString(FILE, ConfigReference.markdown());
         }
         assertThat(Files.readString(FILE))
-                .as("write it anew: mvn -pl broker -am test -Dtest=ConfigReferenceTest -Dfreshet.docs.write=true "
+                .as("regenerate it: mvn -pl broker -am test -Dtest=ConfigReferenceTest -Dfreshet.docs.write=true "
                         + "-Dsurefire.failIfNoSpecifiedTests=false")
                 .isEqualTo(ConfigReference.markdown());
     }

@@ -52,21 +52,25 @@ class ServerConfigTest {
     @Test
     void aKeyThatResemblesNothingGetsNoSuggestion() {
         assertRefused(
-                "storage.bucket.name", "x", "'storage.bucket.name' is not a configuration key; docs/reference/configuration.md");
+                "storage.bucket.name",
+                "x",
+                "'storage.bucket.name' is not a configuration key; see docs/reference/configuration.md");
         assertRefused("retention.ms", "1", "did you mean 'log.retention.ms'");
 
         Map<String, String> values = minimal();
         values.put("confluent.support.metrics.enable", "true");
         values.put("foo.bar", "1");
         assertThat(ServerConfig.of(values).notes())
-                .containsExactly("No part of this server reads confluent.support.metrics.enable, foo.bar");
+                .containsExactly("Ignoring unknown configuration keys: confluent.support.metrics.enable, foo.bar");
     }
 
     @Test
     void namesOnlyKafkasOwnAuthorizer() {
         assertThat(ServerConfig.of(minimal()).authorizer()).isEmpty();
         assertRefused(
-                "authorizer.class.name", "kafka.security.authorizer.AclAuthorizer", "set org.apache.kafka.metadata");
+                "authorizer.class.name",
+                "kafka.security.authorizer.AclAuthorizer",
+                "Set it to Kafka's org.apache.kafka.metadata");
         Map<String, String> values = withAuthorizer();
         values.put("super.users", "User:CN=admin,O=us; User:root;");
         assertThat(ServerConfig.of(values).authorizer().orElseThrow())
@@ -75,8 +79,8 @@ class ServerConfigTest {
 
     @Test
     void refusesSuperUsersWhoWouldBeNobody() {
-        assertRefused(withAuthorizer(), "super.users", "root", "write User:root");
-        assertRefused(withAuthorizer(), "super.users", "User:a,User:b", "put ';' between users");
+        assertRefused(withAuthorizer(), "super.users", "root", "Use User:root");
+        assertRefused(withAuthorizer(), "super.users", "User:a,User:b", "Separate principals with ';'");
         assertRefused(withAuthorizer(), "allow.everyone.if.no.acl.found", "yes", "must be true or false");
         assertRefused("super.user", "User:a", "did you mean 'super.users'");
     }
@@ -130,10 +134,10 @@ class ServerConfigTest {
         assertThat(config.notes())
                 .hasSize(6)
                 .anyMatch(note -> note.contains("inter.broker.protocol.version") && note.contains("remove it"))
-                .anyMatch(note -> note.contains("log.dirs names 2 folders") && note.contains("/first"))
+                .anyMatch(note -> note.contains("log.dirs lists 2 directories") && note.contains("/first"))
                 .anyMatch(note -> note.contains("advertised.listeners"));
         values.put("controller.quorum.voters", "4@two:9094");
-        assertThatThrownBy(() -> ServerConfig.of(values)).hasMessageContaining("does not name node 3");
+        assertThatThrownBy(() -> ServerConfig.of(values)).hasMessageContaining("does not include node 3");
     }
 
     @Test
@@ -147,22 +151,22 @@ class ServerConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "listeners | PLAINTEXT//localhost:9092 | PLAINTEXT//localhost:9092', which is not NAME://host:port",
-                "listeners | PLAINTEXT://localhost | which is not NAME://host:port",
-                "listeners | PLAINTEXT://a:1;CONTROLLER://a:2 | separate listeners by commas",
-                "listeners | PLAINTEXT://*:9092 | write PLAINTEXT://:9092",
-                "listeners | PLAINTEXT://localhost:99092 | a port is at most 65535",
+                "listeners | PLAINTEXT//localhost:9092 | PLAINTEXT//localhost:9092', which is not in the format NAME://host:port",
+                "listeners | PLAINTEXT://localhost | which is not in the format NAME://host:port",
+                "listeners | PLAINTEXT://a:1;CONTROLLER://a:2 | separate listeners with commas",
+                "listeners | PLAINTEXT://*:9092 | use PLAINTEXT://:9092",
+                "listeners | PLAINTEXT://localhost:99092 | the maximum port number is 65535",
                 "listeners | PLAINTEX://localhost:9092 | did you mean PLAINTEXT?",
                 "advertised.listeners | OUTSIDE://host:9092 | add OUTSIDE:PLAINTEXT to listener.security.protocol.map",
                 "listener.name.secure.ssl.keystor.location | /x | did you mean 'listener.name.secure.ssl.keystore.location'?",
-                "listener.name.SECURE.ssl.client.auth | required | in small letters, 'secure'",
-                "inter.broker.listener.name | CONTROLLER | is none of the listeners for clients and brokers",
-                "http.listener | 8080 | http.listener=8080 is not host:port",
-                "http.listener | ftp://localhost:8080 | is not host:port",
-                "http.listener | localhost:80800 | a port is at most 65535",
-                "node.id | \"3\" | node.id: Not a number of type INT (write it without quotation marks)",
-                "num.partitions | 3 # three | a comment needs a line of its own",
-                "storage.upload.bytes | 64MB | write a plain number",
+                "listener.name.SECURE.ssl.client.auth | required | in lowercase: 'secure'",
+                "inter.broker.listener.name | CONTROLLER | is not one of the broker listeners",
+                "http.listener | 8080 | http.listener=8080 is not in the format host:port",
+                "http.listener | ftp://localhost:8080 | is not in the format host:port",
+                "http.listener | localhost:80800 | the maximum port number is 65535",
+                "node.id | \"3\" | node.id: Not a number of type INT (remove the quotation marks)",
+                "num.partitions | 3 # three | a comment must be on its own line",
+                "storage.upload.bytes | 64MB | use a number without a unit",
             })
     void aWrongValueIsNamedWithItsCause(String key, String value, String hint) {
         assertRefused(key, value, hint);
@@ -204,7 +208,7 @@ class ServerConfigTest {
         small.put("wal.lane", "s3");
         assertThat(ServerConfig.of(small).wal().runs("block")).isFalse();
 
-        assertRefused("wal.lanes", "s3", "wal.lane=block is not among wal.lanes=s3");
+        assertRefused("wal.lanes", "s3", "wal.lane=block is not listed in wal.lanes=s3");
         assertRefused("wal.lanes", "block,tape", "tape");
         assertRefused("wal.lane", "tape", "tape");
     }
@@ -216,7 +220,7 @@ class ServerConfigTest {
         values.put("log.retention.hours", "-1");
 
         assertThat(ServerConfig.of(values).connectionsMaxIdleMs()).isGreaterThan(3_000_000_000_000L);
-        assertRefused("log.retention.hours", "0", "use -1 to keep records for ever");
+        assertRefused("log.retention.hours", "0", "Use -1 to retain records forever");
         assertRefused("log.roll.hours", "0", "log.roll.hours");
         assertRefused("broker.session.timeout.ms", "0", "broker.session.timeout.ms");
         assertRefused("broker.heartbeat.interval.ms", "-1", "broker.heartbeat.interval.ms");

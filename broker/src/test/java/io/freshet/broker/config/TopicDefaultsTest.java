@@ -52,8 +52,8 @@ class TopicDefaultsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "log.retention.hours,       0, use -1",
-        "log.retention.ms,          0, use -1",
+        "log.retention.hours,       0, Use -1",
+        "log.retention.ms,          0, Use -1",
         "log.roll.ms,               0, segment.ms",
         "log.roll.ms,              -1, segment.ms",
         "log.roll.jitter.ms,       -1, segment.jitter.ms",

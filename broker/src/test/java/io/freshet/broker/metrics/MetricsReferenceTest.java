@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -14,6 +17,10 @@ import org.junit.jupiter.api.Test;
 class MetricsReferenceTest {
     private static final Path FILE = Path.of("..", "docs", "reference", "metrics.md");
     private static final Path RELEASED = Path.of("..", "cli", "src", "test", "resources", "released-names.txt");
+    private static final Pattern METER_NAME = Pattern.compile("\"(freshet\\.[a-z0-9.]*[a-z0-9])\"");
+
+    /** Strings that look like meter names but are not. */
+    private static final Set<String> NOT_METERS = Set.of("freshet.store.uri");
 
     @Test
     void theReferenceIsFresh() throws IOException {
@@ -21,7 +28,7 @@ class MetricsReferenceTest {
             Files.writeString(FILE, MetricsReference.markdown());
         }
         assertThat(Files.readString(FILE))
-                .as("write it anew: mvn -pl broker -am test -Dtest=MetricsReferenceTest -Dfreshet.docs.write=true "
+                .as("regenerate it: mvn -pl broker -am test -Dtest=MetricsReferenceTest -Dfreshet.docs.write=true "
                         + "-Dsurefire.failIfNoSpecifiedTests=false")
                 .isEqualTo(MetricsReference.markdown());
     }
@@ -40,5 +47,48 @@ class MetricsReferenceTest {
                         .filter(name -> !name.startsWith("kafka_server_raftmetrics_"))
                         .filter(name -> !explained.contains(name.replaceFirst("_max$", ""))))
                 .isEmpty();
+    }
+
+    /** The released names come from a broker without tables or failures, so they omit the meters that are registered on demand. */
+    @Test
+    void everyMeterInTheSourcesIsExplained() throws IOException {
+        Set<String> explained = OwnMeters.all().stream()
+                .flatMap(part -> part.meters().stream())
+                .map(OwnMeters.Meter::name)
+                .collect(Collectors.toSet());
+        Set<String> meters = meterNamesInSources();
+
+        assertThat(meters).contains("freshet.wal.used", "freshet.table.rows");
+        assertThat(meters)
+                .filteredOn(meter -> Stream.of("", "_total", "_seconds", "_bytes", "_bytes_total")
+                        .noneMatch(suffix -> explained.contains(meter.replace('.', '_') + suffix)))
+                .as("meters without a row in OwnMeters")
+                .isEmpty();
+    }
+
+    private static Set<String> meterNamesInSources() throws IOException {
+        Set<String> names = new TreeSet<>();
+        for (Path sources : productSourceDirectories()) {
+            try (Stream<Path> files = Files.walk(sources)) {
+                for (Path file :
+                        files.filter(path -> path.toString().endsWith(".java")).toList()) {
+                    String source = Files.readString(file);
+                    if (source.contains("import io.micrometer.")) {
+                        METER_NAME.matcher(source).results().forEach(match -> names.add(match.group(1)));
+                    }
+                }
+            }
+        }
+        names.removeAll(NOT_METERS);
+        return names;
+    }
+
+    private static List<Path> productSourceDirectories() throws IOException {
+        try (Stream<Path> modules = Files.list(Path.of(".."))) {
+            return modules.filter(module -> !module.endsWith("tests"))
+                    .map(module -> module.resolve("src/main/java"))
+                    .filter(Files::isDirectory)
+                    .toList();
+        }
     }
 }

@@ -155,10 +155,10 @@ class AclRightsTest {
     @Test
     void registersNoApiOfWhichNothingSaysWhoMayCallIt() {
         assertThatThrownBy(() -> new ApiRouter(rights, Entrances::ofBroker).register(ApiKeys.VOTE, request -> {}))
-                .hasMessageContaining("give it a row");
+                .hasMessageContaining("No authorization rule is defined");
         assertThatThrownBy(
                         () -> new ApiRouter(rights, Entrances::ofController).register(ApiKeys.PRODUCE, request -> {}))
-                .hasMessageContaining("give it a row");
+                .hasMessageContaining("No authorization rule is defined");
     }
 
     private static FakeRequest request(String user) {

@@ -25,11 +25,13 @@ class RefusalLogTest {
             log.error("Group id must be specified and non-empty: {}", "request " + i);
         }
         assertThat(lines).hasSize(1);
-        assertThat(lines.get(0)).startsWith("WARN").contains("0 others").endsWith("non-empty: request 0");
+        assertThat(lines.get(0)).startsWith("WARN").endsWith("non-empty: request 0");
+        assertThat(lines.get(0)).contains("(0 similar warnings suppressed)");
         nowNs += 10_000_000_000L;
         refusals.filtered(new Recorder()).error("Topic Data is empty: {} of {}", 7, "g");
         assertThat(lines).hasSize(2);
-        assertThat(lines.get(1)).contains("999 others").endsWith("Topic Data is empty: 7 of g");
+        assertThat(lines.get(1)).contains("(999 similar warnings suppressed)");
+        assertThat(lines.get(1)).endsWith("Topic Data is empty: 7 of g");
     }
 
     @Test
