@@ -39,7 +39,9 @@ public final class FreshetException extends RuntimeException {
         }
         if (cause instanceof RejectedExecutionException) {
             return new FreshetException(
-                    ErrorKind.THROTTLED, "A thread pool is full, or stops, and takes no task; retry: " + cause, cause);
+                    ErrorKind.THROTTLED,
+                    "A thread pool rejected the task because it is full or shutting down; retry: " + cause,
+                    cause);
         }
         return new FreshetException(ErrorKind.INTERNAL, "Unexpected failure: " + cause, cause);
     }

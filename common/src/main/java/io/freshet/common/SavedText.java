@@ -38,7 +38,9 @@ public final class SavedText {
             return decode(bytes);
         } catch (CharacterCodingException e) {
             throw new FreshetException(
-                    ErrorKind.INVALID, file + " is not UTF-8 in line " + badLine(bytes) + ": save it as UTF-8", e);
+                    ErrorKind.INVALID,
+                    file + " is not valid UTF-8 at line " + badLine(bytes) + "; save the file as UTF-8",
+                    e);
         }
     }
 
@@ -56,7 +58,7 @@ public final class SavedText {
                 if (OTHER_ALPHABET.matcher(key + "=" + value).find()) {
                     throw new FreshetException(
                             ErrorKind.INVALID,
-                            file + " is saved in an encoding that cannot be told: " + key + " would be '" + value
+                            "Cannot determine the encoding of " + file + ": " + key + " would be read as '" + value
                                     + "'. Save the file as UTF-8",
                             e);
                 }
@@ -70,11 +72,9 @@ public final class SavedText {
             return Files.readAllBytes(file);
         } catch (NoSuchFileException e) {
             throw new FreshetException(
-                    ErrorKind.INVALID,
-                    "There is no file " + file.toAbsolutePath().normalize(),
-                    e);
+                    ErrorKind.INVALID, "File " + file.toAbsolutePath().normalize() + " does not exist", e);
         } catch (IOException e) {
-            String reason = Files.isDirectory(file) ? "it is a folder" : String.valueOf(e);
+            String reason = Files.isDirectory(file) ? "it is a directory" : String.valueOf(e);
             throw new FreshetException(ErrorKind.INVALID, "Cannot read " + file + ": " + reason, e);
         }
     }
@@ -86,7 +86,7 @@ public final class SavedText {
         } catch (IOException | IllegalArgumentException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Cannot read " + file + ": " + e.getMessage() + " A backslash is written twice: \\\\",
+                    "Cannot read " + file + ": " + e.getMessage() + " Escape a backslash by doubling it: \\\\",
                     e);
         }
         Map<String, String> entries = new TreeMap<>();

@@ -54,7 +54,7 @@ class SavedTextTest {
                 .hasMessageContaining("Save the file as UTF-8");
         assertThatThrownBy(() -> SavedText.read(saved("[\n\"größe\"]", "ISO-8859-1")))
                 .isInstanceOf(FreshetException.class)
-                .hasMessageContaining("in line 2: save it as UTF-8");
+                .hasMessageContaining("at line 2; save the file as UTF-8");
     }
 
     @Test
@@ -66,10 +66,10 @@ class SavedTextTest {
 
     @Test
     void whatCannotBeReadIsNamed() throws IOException {
-        assertThatThrownBy(() -> SavedText.read(folder)).hasMessageContaining("it is a folder");
-        assertThatThrownBy(() -> SavedText.read(folder.resolve("none"))).hasMessageContaining("There is no file ");
+        assertThatThrownBy(() -> SavedText.read(folder)).hasMessageContaining("it is a directory");
+        assertThatThrownBy(() -> SavedText.read(folder.resolve("none"))).hasMessageContaining("none does not exist");
         assertThatThrownBy(() -> SavedText.readProperties(saved("log.dirs=C:\\users", "UTF-8")))
-                .hasMessageContaining("A backslash is written twice");
+                .hasMessageContaining("Escape a backslash by doubling it");
         assertThat(SavedText.readProperties(saved("", "UTF-8"))).isEmpty();
         assertThat(SavedText.read(saved("1", "UTF-8"))).isEqualTo("1");
     }

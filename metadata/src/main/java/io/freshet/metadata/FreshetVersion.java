@@ -51,9 +51,9 @@ public final class FreshetVersion {
         if (of(image) < level) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    what + " needs " + FEATURE_NAME + " " + level + ", and the cluster runs at " + of(image)
-                            + ": upgrade all nodes, then run bin/kafka-features.sh --bootstrap-server HOST:PORT upgrade"
-                            + " --feature " + FEATURE_NAME + "=" + level);
+                    what + " requires " + FEATURE_NAME + " " + level + ", but the cluster is at level " + of(image)
+                            + "; upgrade all nodes, then run bin/kafka-features.sh --bootstrap-server HOST:PORT"
+                            + " upgrade --feature " + FEATURE_NAME + "=" + level);
         }
     }
 
@@ -62,8 +62,8 @@ public final class FreshetVersion {
         if (of(image) > supported.newest) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The cluster runs at " + FEATURE_NAME + " " + of(image) + ", this node knows " + supported
-                            + ": install a newer version on it");
+                    "The cluster is at " + FEATURE_NAME + " " + of(image) + ", but this node supports " + supported
+                            + "; upgrade this node");
         }
     }
 

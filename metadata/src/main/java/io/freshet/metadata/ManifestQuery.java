@@ -26,8 +26,9 @@ public record ManifestQuery(long minOffset, boolean isByStart, List<From> stream
         if (!isBounded || limit < 1 || limitPerStream < 1) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "A query for " + limit + " segments (" + limitPerStream + " each) of " + streams.size()
-                            + " streams; ask for 1 to " + MAX_SEGMENTS + " of " + MAX_STREAMS + " at most");
+                    "Invalid query for " + limit + " segments (" + limitPerStream + " per stream) of " + streams.size()
+                            + " streams; request 1 to " + MAX_SEGMENTS + " segments of at most " + MAX_STREAMS
+                            + " streams");
         }
     }
 

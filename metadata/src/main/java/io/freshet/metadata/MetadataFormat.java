@@ -135,8 +135,8 @@ public final class MetadataFormat {
         if (voters.stream().noneMatch(voter -> voter.nodeId() == nodeId)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Node " + nodeId + " is not among the first voters " + voters + "; add it, or format it without"
-                            + " initial controllers");
+                    "Node " + nodeId + " is not one of the initial voters " + voters
+                            + "; add it, or format it without initial controllers");
         }
         List<DynamicVoter> initial = voters.stream()
                 .map(voter -> new DynamicVoter(
@@ -207,8 +207,8 @@ public final class MetadataFormat {
         if (isFormatted(directory)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Directory " + directory + " is formatted already for cluster " + clusterId(directory)
-                            + "; use it, or remove it by hand if its data is not needed");
+                    "Directory " + directory + " is already formatted for cluster " + clusterId(directory)
+                            + "; use it, or delete it manually if its data is not needed");
         }
     }
 
@@ -252,8 +252,8 @@ public final class MetadataFormat {
                     || properties.directoryId().isEmpty()) {
                 throw new FreshetException(
                         ErrorKind.CORRUPT,
-                        "The file meta.properties in " + directory
-                                + " lacks cluster.id, node.id or directory.id; restore it");
+                        "meta.properties in " + directory
+                                + " is missing cluster.id, node.id or directory.id; restore the file");
             }
             return properties;
         } catch (IOException e) {

@@ -141,8 +141,8 @@ public final class MetadataNodes {
         if (link.bootstrapServers().isEmpty() || link.routing().isEmpty()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "A broker that follows the metadata quorum needs the address of a voter and a way for commands; set"
-                            + " controller.quorum.bootstrap.servers");
+                    "A broker that observes the metadata quorum needs the address of a voter and a channel"
+                            + " for commands; set controller.quorum.bootstrap.servers");
         }
         Process process = new Process(clock, randomness, registry);
         return open(config, Optional.of(following), false, link, process, (host, log) -> CommitPath.DIRECT);

@@ -171,11 +171,10 @@ public final class MetadataRebuild {
             if (files.findAny().isPresent()) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        "Directory " + directory + " is not empty; name a new one for the rebuilt metadata");
+                        "Directory " + directory + " is not empty; specify a new directory for the rebuilt metadata");
             }
         } catch (IOException e) {
-            throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Cannot look into " + directory + ": " + e.getMessage(), e);
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "Cannot list " + directory + ": " + e.getMessage(), e);
         }
     }
 }

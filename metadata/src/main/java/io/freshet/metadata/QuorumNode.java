@@ -255,10 +255,12 @@ public final class QuorumNode implements MetadataNode {
     /** The same for a peer that asks on {@code listener}, see {@link MetadataLog#answer}. */
     public CompletableFuture<ApiMessage> answerPeer(ApiMessage request, short apiVersion, @Nullable String listener) {
         if (request instanceof AddRaftVoterRequestData && path != CommitPath.DIRECT) {
-            return CompletableFuture.completedFuture(new AddRaftVoterResponseData()
-                    .setErrorCode(Errors.INVALID_REQUEST.code())
-                    .setErrorMessage("This node mirrors its metadata log into the object store, which a quorum of one"
-                            + " only can do; set metadata.mirror=off and restart it before adding voters"));
+            return CompletableFuture.completedFuture(
+                    new AddRaftVoterResponseData()
+                            .setErrorCode(Errors.INVALID_REQUEST.code())
+                            .setErrorMessage(
+                                    "This node mirrors its metadata log to the object store, which is supported only with a"
+                                            + " single voter; set metadata.mirror=off and restart the node before adding voters"));
         }
         return log.answer(request, apiVersion, listener);
     }
@@ -296,7 +298,7 @@ public final class QuorumNode implements MetadataNode {
     }
 
     static FreshetException stopping() {
-        return new FreshetException(ErrorKind.UNAVAILABLE, "This metadata node is stopping; use another one");
+        return new FreshetException(ErrorKind.UNAVAILABLE, "This metadata node is shutting down; use another node");
     }
 
     private boolean onMetadataThread(Runnable task) {
@@ -317,7 +319,7 @@ public final class QuorumNode implements MetadataNode {
     /** A state that cannot follow its log must not serve: no further command is taken. */
     private void stopAfter(Throwable error) {
         if (!isClosed) {
-            LOG.error("The metadata state cannot follow its log; restart this node", error);
+            LOG.error("Failed to apply the metadata log to the metadata state; restart this node", error);
         }
         ready.completeExceptionally(error);
         path.close();
@@ -369,9 +371,9 @@ public final class QuorumNode implements MetadataNode {
         if (leader.leaderId().isPresent()) {
             int id = leader.leaderId().getAsInt();
             LOG.info(
-                    "Node {}{} leads the quorum in epoch {}",
+                    "Node {}{} is the quorum leader in epoch {}",
                     id,
-                    id == log.nodeId() ? ", this one," : "",
+                    id == log.nodeId() ? " (this node)" : "",
                     leader.epoch());
         }
     }
@@ -385,8 +387,8 @@ public final class QuorumNode implements MetadataNode {
         if (bootstrap.isEmpty()) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
-                    "This node leads a cluster that has no features, and its directory lacks the records that formatting"
-                            + " writes; format a voter anew");
+                    "This node leads a cluster that has no finalized features, and its directory is missing"
+                            + " the bootstrap records written by formatting; reformat a voter");
         }
         try {
             List<ApiMessageAndVersion> first = new ArrayList<>(bootstrap);
@@ -394,7 +396,7 @@ public final class QuorumNode implements MetadataNode {
             log.append(leader.epoch(), first);
             log.flush();
         } catch (FreshetException e) {
-            LOG.info("Leadership of epoch {} was lost before the cluster's first records were written", leader.epoch());
+            LOG.info("Lost leadership in epoch {} before the cluster's bootstrap records were written", leader.epoch());
         }
     }
 

@@ -89,7 +89,7 @@ final class SnapshotSchedule {
             written.increment();
             done.complete(isWritten);
         } catch (RuntimeException e) {
-            LOG.warn("Writing a metadata snapshot failed; the log keeps growing until one succeeds", e);
+            LOG.warn("Failed to write a metadata snapshot; the log keeps growing until a snapshot succeeds", e);
             done.completeExceptionally(e);
         } finally {
             isWriting = false;

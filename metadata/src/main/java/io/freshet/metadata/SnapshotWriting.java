@@ -59,10 +59,9 @@ final class SnapshotWriting {
             if (sizeBytes > maxBytes) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        "The metadata snapshot would have more than " + maxBytes
-                                + " bytes, which Raft cannot read again;"
-                                + " the log is kept instead and grows: let compaction run (storage.compaction.enable),"
-                                + " delete topics, or shorten their retention");
+                        "The metadata snapshot would exceed " + maxBytes
+                                + " bytes, which Raft cannot read back, so the log is retained and keeps growing. Enable"
+                                + " object compaction (storage.compaction.enable), delete topics, or shorten their retention");
             }
             sink.accept(entry);
         }

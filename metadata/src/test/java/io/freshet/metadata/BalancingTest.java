@@ -224,7 +224,7 @@ class BalancingTest {
         });
         Map<Integer, Integer> even = led();
         assertThat(describe().movesInLastMinute()).isPositive();
-        assertThat(describe().notes()).anyMatch(note -> note.contains("nothing has to move"));
+        assertThat(describe().notes()).anyMatch(note -> note.contains("no moves are needed"));
         stop(any().node.leaderNode().orElseThrow().id());
         await(() -> assertThat(describe().notes()).anyMatch(note -> note.contains("[1, 2, 3, 4] have reported")));
         report();

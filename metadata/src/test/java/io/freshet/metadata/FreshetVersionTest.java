@@ -44,14 +44,15 @@ class FreshetVersionTest {
             assertThat(node.node.manifests().member(TestNode.NODE_ID)).isPresent();
             assertThat(update(node, FreshetVersion.FEATURE_NAME, 1))
                     .matches(error -> error.error() == Errors.INVALID_UPDATE_VERSION)
-                    .matches(error -> error.message().contains("cannot go back"));
-            assertThat(update(node, FreshetVersion.FEATURE_NAME, 4).message()).contains("knows", "1 to 3", "not 4");
+                    .matches(error -> error.message().contains("Cannot downgrade"));
+            assertThat(update(node, FreshetVersion.FEATURE_NAME, 4).message())
+                    .contains("supports", "1 to 3", "level 4 was requested");
             assertThat(update(node, "no.such.feature", 1).error()).isEqualTo(Errors.INVALID_UPDATE_VERSION);
         }
         assertThatThrownBy(() -> start(OLD))
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.INVALID))
-                .hasMessageContaining("install a newer version");
+                .hasMessageContaining("upgrade this node");
     }
 
     @Test
@@ -102,16 +103,16 @@ class FreshetVersionTest {
                     registerController(upgraded, id, NEW);
                     assertThat(ids.add(upgraded.reserveId())).isTrue();
                     assertThat(update(upgraded, FreshetVersion.FEATURE_NAME, 2).message())
-                            .contains("Controller", "knows freshet.version 1 to 1, not 2");
+                            .contains("Controller", "supports freshet.version 1 to 1, but level 2 was requested");
                 }
             }
             TestNode last = Objects.requireNonNull(quorum.nodes.get(3));
             registerController(last, 3, NEW);
             assertThat(register(last, OLD)).isNull();
-            assertThat(update(last, FreshetVersion.FEATURE_NAME, 2).message()).contains("Broker 3 knows");
+            assertThat(update(last, FreshetVersion.FEATURE_NAME, 2).message()).contains("Broker 3 supports");
             assertThat(register(last, NEW)).isNull();
             assertThat(update(last, FreshetVersion.FEATURE_NAME, 2).error()).isEqualTo(Errors.NONE);
-            assertThat(register(last, OLD)).contains("install a version that knows it");
+            assertThat(register(last, OLD)).contains("install a version that supports this level");
             quorum.nodes.values().forEach(node -> {
                 TestNode.get(node.controller.barrier());
                 assertThat(level(node)).isEqualTo(FreshetVersion.CLUSTER);

@@ -162,7 +162,7 @@ class HistoryTest {
         assertThatThrownBy(() -> TestNode.start(directory))
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.CORRUPT))
-                .hasMessageContaining("no snapshot holds what was before its first record")
-                .hasMessageContaining("Put all files of the directory back");
+                .hasMessageContaining("no snapshot covers the offsets before its first record")
+                .hasMessageContaining("Restore all files of the directory");
     }
 }

@@ -179,7 +179,7 @@ class ObserverTest {
             assertThatThrownBy(() -> observer.createTopic("here", 1))
                     .isInstanceOfSatisfying(
                             FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.UNAVAILABLE))
-                    .hasMessageContaining("node " + TestNode.NODE_ID + " is");
+                    .hasMessageContaining("send the command to node " + TestNode.NODE_ID);
             assertThat(voter.node.image().topics().topicsById()).isEmpty();
         }
     }

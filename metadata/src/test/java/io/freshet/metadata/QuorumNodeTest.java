@@ -39,7 +39,7 @@ class QuorumNodeTest {
     void refusesASecondFormatAndAnotherNodeId() {
         TestNode.format(directory);
         assertThat(MetadataFormat.isFormatted(directory)).isTrue();
-        assertThatThrownBy(() -> TestNode.format(directory)).hasMessageContaining("formatted already");
+        assertThatThrownBy(() -> TestNode.format(directory)).hasMessageContaining("already formatted");
         assertThatThrownBy(() -> TestNode.start(directory, 7)).hasMessageContaining("node.id");
     }
 

@@ -154,8 +154,8 @@ class ReplacementTest {
         long object = node.reserveId();
         List<StreamSegment> old = List.of(old(stream, 0, 10, first), old(stream, 10, 20, second));
         List<StreamSegment> good = List.of(made(stream, 0, 20, object));
-        requireInvalid(replacement(List.of(object), old, List.of()), "both kinds");
-        requireInvalid(replacement(List.of(object), List.of(), good), "both kinds");
+        requireInvalid(replacement(List.of(object), old, List.of()), "both removed and inserted segments");
+        requireInvalid(replacement(List.of(object), List.of(), good), "both removed and inserted segments");
         requireInvalid(replacement(List.of(object), old, List.of(made(stream, 0, 19, object))), "cover");
         requireInvalid(replacement(List.of(object), old, List.of(made(stream, 1, 20, object))), "cover");
         requireInvalid(
@@ -163,7 +163,7 @@ class ReplacementTest {
                 "gap");
         requireInvalid(replacement(List.of(object), List.of(old.get(1), old.get(0)), good), "gap");
         requireInvalid(replacement(List.of(object), List.of(old.get(0), old.get(0)), good), "gap");
-        requireInvalid(replacement(List.of(), old, good), "none of the new ones");
+        requireInvalid(replacement(List.of(), old, good), "not one of the new objects");
         requireInvalid(replacement(List.of(), List.of(), List.of()), "no new object");
         requireInvalid(replacement(List.of(object, object), old, good), "twice");
         requireInvalid(

@@ -20,7 +20,7 @@ class SnapshotLimitTest {
 
         limit.accept(rows);
         limit.accept(rows);
-        assertThatThrownBy(() -> limit.accept(rows)).hasMessageContaining("more than 1000 bytes");
+        assertThatThrownBy(() -> limit.accept(rows)).hasMessageContaining("would exceed 1000 bytes");
         assertThat(written).hasSize(2);
     }
 }

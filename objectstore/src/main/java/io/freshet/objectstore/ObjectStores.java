@@ -111,8 +111,7 @@ public final class ObjectStores {
     static FileSettings fileSettings(StoreUri uri) {
         uri.requireOnly(with(FILE_PARAMETERS));
         if (uri.target().isEmpty()) {
-            throw StoreUri.invalid(
-                    "Object store URI names no directory; give file:///absolute/path or file://relative");
+            throw StoreUri.invalid("Object store URI has no directory; use file:///absolute/path or file://relative");
         }
         return new FileSettings(
                 FolderUri.folder(uri.target()),
@@ -129,15 +128,16 @@ public final class ObjectStores {
 
     static S3Settings s3Settings(StoreUri uri) {
         if (uri.target().indexOf('@') >= 0) {
-            throw StoreUri.invalid("Object store URI holds an '@' before its parameters; credentials never stand in the"
-                    + " URI: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile or a role");
+            throw StoreUri.invalid(
+                    "Object store URI contains '@' before its parameters; credentials are not allowed in the"
+                            + " URI: use AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile or a role");
         }
         uri.requireOnly(with(S3_PARAMETERS));
         String target = uri.target();
         String bucket = target.endsWith("/") ? target.substring(0, target.length() - 1) : target;
         if (!bucket.matches("[A-Za-z0-9._-]{1,255}")) {
-            throw StoreUri.invalid("Object store URI names the bucket '" + bucket
-                    + "'; give s3://bucket?…, and a path inside the bucket as prefix=…");
+            throw StoreUri.invalid("Object store URI has an invalid bucket name '" + bucket
+                    + "'; use s3://bucket?…, and specify a path inside the bucket with prefix=…");
         }
         return new S3Settings(
                 bucket,
@@ -162,7 +162,7 @@ public final class ObjectStores {
         Optional<String> key = uri.text("kmsKey");
         if (key.isPresent() && !algorithm.startsWith(Encryption.KMS)) {
             throw StoreUri.invalid("Object store parameter kmsKey has no effect with encryption=" + algorithm
-                    + "; give encryption=" + Encryption.KMS);
+                    + "; set encryption=" + Encryption.KMS);
         }
         return algorithm.equals(BUCKETS_ENCRYPTION)
                 ? Encryption.OF_BUCKET

@@ -25,17 +25,17 @@ public final class StoreArguments {
 
     private static @org.jspecify.annotations.Nullable String keyFault(String key) {
         if (key.isEmpty() || key.length() > MAX_KEY_BYTES) {
-            return "has " + key.length() + " bytes, not 1 to " + MAX_KEY_BYTES;
+            return "has " + key.length() + " bytes, but must have 1 to " + MAX_KEY_BYTES;
         }
         int partStart = 0;
         for (int i = 0; i <= key.length(); i++) {
             if (i == key.length() || key.charAt(i) == '/') {
                 if (isBadPart(key, partStart, i)) {
-                    return "has an empty, '.' or '..' part";
+                    return "has an empty, '.' or '..' path segment";
                 }
                 partStart = i + 1;
             } else if (!isAllowed(key.charAt(i))) {
-                return "holds the character '" + key.charAt(i) + "', not only A-Z a-z 0-9 . _ - /";
+                return "contains the character '" + key.charAt(i) + "', but only A-Z a-z 0-9 . _ - / are allowed";
             }
         }
         return null;
@@ -62,10 +62,11 @@ public final class StoreArguments {
     public static void requireListing(String prefix, String startAfter, int maxKeys) {
         if (maxKeys < 1 || maxKeys > MAX_PAGE_KEYS) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "A page of " + maxKeys + " keys was asked for; ask for 1 to " + MAX_PAGE_KEYS);
+                    ErrorKind.INVALID,
+                    "Invalid page size of " + maxKeys + " keys; it must be between 1 and " + MAX_PAGE_KEYS);
         }
         requireCharacters("prefix", prefix);
-        requireCharacters("start of a listing", startAfter);
+        requireCharacters("start key", startAfter);
     }
 
     private static void requireCharacters(String what, String text) {
@@ -73,7 +74,8 @@ public final class StoreArguments {
             if (!isAllowed(text.charAt(i))) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        "The " + what + " '" + text + "' holds '" + text.charAt(i) + "'; no key does");
+                        "The " + what + " '" + text + "' contains '" + text.charAt(i)
+                                + "', which is not allowed in a key");
             }
         }
     }
@@ -83,7 +85,7 @@ public final class StoreArguments {
         if (position < 0) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "A read of '" + key + "' begins at position " + position + "; begin at 0 or above");
+                    "Invalid position " + position + " for a read of '" + key + "'; the position must not be negative");
         }
     }
 }

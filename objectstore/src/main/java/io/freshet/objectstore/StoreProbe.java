@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
 public final class StoreProbe {
     private static final int RACERS = 8;
     private static final String USE_OTHER =
-            "use a store (or a newer version of it) that honours If-None-Match: * atomically, or two owners could both"
-                    + " believe that their write counts";
+            "use a store (or a newer version of it) that enforces If-None-Match: * atomically;"
+                    + " otherwise two writers could both consider their write successful";
 
     private final ObjectStore store;
     private final String prefix;
@@ -53,14 +53,17 @@ public final class StoreProbe {
     }
 
     private CompletableFuture<Void> listed() {
-        return step("list", "make it reachable and allow this process to list the bucket", () -> expectListed(0));
+        return step(
+                "list",
+                "make sure that the store is reachable and allow this process to list the bucket",
+                () -> expectListed(0));
     }
 
     private CompletableFuture<Void> prove() {
         return step("write with put-if-absent", "allow this process to put objects", this::create)
                 .thenCompose(x -> step("read after write", "allow this process to get objects", this::readBack))
-                .thenCompose(x -> step("refusal of a second put-if-absent", USE_OTHER, this::createAgain))
-                .thenCompose(x -> step("put-if-absent with one winner in a race", USE_OTHER, this::race))
+                .thenCompose(x -> step("rejection of a second put-if-absent", USE_OTHER, this::createAgain))
+                .thenCompose(x -> step("single winner of concurrent put-if-absent requests", USE_OTHER, this::race))
                 .thenCompose(x -> step("list after write", "use a strongly consistent store", () -> expectListed(2)))
                 .thenCompose(x -> step("delete", "allow this process to delete objects", this::delete))
                 .thenCompose(x -> step("list after delete", "use a strongly consistent store", () -> expectListed(0)))
@@ -73,7 +76,7 @@ public final class StoreProbe {
     private CompletableFuture<Void> create() {
         return store.putIfAbsent(firstKey, body("first"))
                 .thenAccept(outcome ->
-                        require(outcome == PutOutcome.CREATED, "a key that was never used is said to exist already"));
+                        require(outcome == PutOutcome.CREATED, "the store reports that an unused key already exists"));
     }
 
     private CompletableFuture<Void> readBack() {
@@ -101,7 +104,7 @@ public final class StoreProbe {
                             .filter(i -> puts.get(i).getNow(PutOutcome.ALREADY_EXISTS) == PutOutcome.CREATED)
                             .boxed()
                             .toList();
-                    require(winners.size() == 1, winners.size() + " of " + RACERS + " racing writers won");
+                    require(winners.size() == 1, winners.size() + " of " + RACERS + " concurrent writers succeeded");
                     return expectContent(racedKey, "race" + winners.get(0));
                 });
     }
@@ -110,7 +113,7 @@ public final class StoreProbe {
         ByteBuffer target = ByteBuffer.allocate(expected.length());
         return store.read(key, 0, target).thenAccept(x -> {
             String found = StandardCharsets.US_ASCII.decode(target.flip()).toString();
-            require(found.equals(expected), "'" + key + "' holds '" + found + "' instead of '" + expected + "'");
+            require(found.equals(expected), "'" + key + "' contains '" + found + "' instead of '" + expected + "'");
         });
     }
 
@@ -123,7 +126,7 @@ public final class StoreProbe {
 
     private CompletableFuture<Void> delete() {
         return store.delete(List.of(firstKey, racedKey))
-                .thenAccept(outcome -> require(outcome.failed().isEmpty(), "not deleted: " + outcome.failed()));
+                .thenAccept(outcome -> require(outcome.failed().isEmpty(), "failed to delete " + outcome.failed()));
     }
 
     private CompletableFuture<Void> cleanUp(FreshetException failure) {
@@ -138,8 +141,8 @@ public final class StoreProbe {
                 FreshetException cause = FreshetException.of(error);
                 throw new FreshetException(
                         cause.kind(),
-                        "Object store " + store.describe() + " failed the start-up check '" + what + "': "
-                                + cause.getMessage() + (saysWhatToDo(cause) ? "" : "; to go on, " + advice),
+                        "Object store " + store.describe() + " failed the startup check '" + what + "': "
+                                + cause.getMessage() + (saysWhatToDo(cause) ? "" : "; to fix this, " + advice),
                         cause);
             }
             return null;

@@ -31,8 +31,8 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
         int colon = uri.indexOf(':');
         String scheme = colon < 0 ? "" : uri.substring(0, colon).toLowerCase(Locale.ROOT);
         if (!SCHEMES.contains(scheme)) {
-            throw invalid("Object store URI has the unknown scheme '" + scheme + "'" + suggestion(scheme, SCHEMES)
-                    + "; give file:///path, s3://bucket?endpoint=…&region=… or memory:name");
+            throw invalid("Object store URI has an unknown scheme '" + scheme + "'" + suggestion(scheme, SCHEMES)
+                    + "; use file:///path, s3://bucket?endpoint=…&region=… or memory:name");
         }
         String rest = uri.substring(colon + 1);
         int query = rest.indexOf('?');
@@ -51,7 +51,8 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
             String name = equals < 0 ? pair : pair.substring(0, equals);
             String value = equals < 0 ? "" : decode(name, pair.substring(equals + 1));
             if (found.put(name, value) != null) {
-                throw invalid("Object store parameter '" + name + "' is given twice; give it once");
+                throw invalid(
+                        "Object store parameter '" + name + "' is specified more than once; remove the duplicate");
             }
         }
         return found;
@@ -61,7 +62,7 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
         try {
             return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw invalid("Object store parameter '" + name + "' has a broken %-escape; write '%' as %25");
+            throw invalid("Object store parameter '" + name + "' has an invalid %-escape; write '%' as %25");
         }
     }
 
@@ -73,12 +74,12 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
             }
             String lower = name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
             if (SECRET_WORDS.stream().anyMatch(lower::contains)) {
-                throw invalid("Object store URI holds the parameter '" + name
-                        + "'; credentials never stand in the URI: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
-                        + " a profile or a role");
+                throw invalid("Object store URI contains the parameter '" + name
+                        + "'; credentials are not allowed in the URI: use AWS_ACCESS_KEY_ID and"
+                        + " AWS_SECRET_ACCESS_KEY, a profile or a role");
             }
             throw invalid("Object store parameter '" + name + "' is unknown for " + scheme + suggestion(name, known)
-                    + "; known are " + String.join(", ", known));
+                    + "; valid parameters are " + String.join(", ", known));
         }
     }
 
@@ -92,7 +93,8 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
                     case "true" -> true;
                     case "false" -> false;
                     default ->
-                        throw invalid("Object store parameter " + name + " is '" + value + "'; give true or false");
+                        throw invalid(
+                                "Object store parameter " + name + " is '" + value + "'; it must be true or false");
                 })
                 .orElse(absent);
     }
@@ -110,7 +112,7 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
         } catch (NumberFormatException e) {
             // Said below, with the range.
         }
-        throw invalid("Object store parameter " + name + " is '" + value + "'; give a whole number from " + least
+        throw invalid("Object store parameter " + name + " is '" + value + "'; it must be an integer from " + least
                 + " to " + most);
     }
 
@@ -118,7 +120,7 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
         String value = text(name).orElse(absent);
         if (!choices.contains(value)) {
             throw invalid("Object store parameter " + name + " is '" + value + "'" + suggestion(value, choices)
-                    + "; give one of " + String.join(", ", choices));
+                    + "; it must be one of " + String.join(", ", choices));
         }
         return value;
     }
@@ -132,13 +134,13 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
                 }
                 if (uri.getHost() == null && String.valueOf(uri.getAuthority()).contains("_")) {
                     throw invalid("Object store parameter " + name + " is '" + value
-                            + "'; a host name may not hold '_': give the server another name, or its IP address");
+                            + "'; a host name must not contain '_': use another host name or the server's IP address");
                 }
             } catch (IllegalArgumentException e) {
                 // Said below, with an example.
             }
             throw invalid(
-                    "Object store parameter " + name + " is '" + value + "'; give http://host:port or https://host");
+                    "Object store parameter " + name + " is '" + value + "'; use http://host:port or https://host");
         });
     }
 

@@ -80,7 +80,7 @@ class RetryTest {
     void givesUpAfterTheLastAttemptAndSaysSo() {
         faults.always(Op.STAT, fault(Effect.SLOW_DOWN));
         assertThatThrownBy(() -> get(store.stat("a")))
-                .hasMessageContaining("gave up after 4 attempts")
+                .hasMessageContaining("failed after 4 attempts")
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.THROTTLED));
         assertThat(delays).hasSize(3);
@@ -91,7 +91,8 @@ class RetryTest {
         faults.then(Op.STAT, fault(Effect.LOST_REQUEST), fault(Effect.LOST_REQUEST));
         faults.always(Op.STAT, fault(Effect.SLOW_DOWN));
         assertThatThrownBy(() -> get(store.stat("a")))
-                .hasMessageMatching(".*slow.*\\(gave up after 4 attempts; others failed with [^(]*lost[^,]*\\)");
+                .hasMessageMatching(
+                        ".*throttled.*\\(failed after 4 attempts; other attempts failed with [^(]*lost[^,]*\\)");
     }
 
     @Test

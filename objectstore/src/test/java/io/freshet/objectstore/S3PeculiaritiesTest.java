@@ -112,7 +112,7 @@ class S3PeculiaritiesTest {
         assertThatThrownBy(() -> get(StoreProbe.check(store, fixture.randomness)))
                 .hasMessageContaining("'write with put-if-absent'")
                 .hasMessageContaining("A header you provided implies functionality that is not implemented")
-                .hasMessageContaining("use a newer version of it, or another store")
+                .hasMessageContaining("upgrade it or use another store")
                 .hasMessageNotContaining("allow this process")
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.INVALID));

@@ -129,7 +129,7 @@ class S3StoreTest extends ObjectStoreContract {
             assertFails(missing.list("", "", 10), ErrorKind.MISSING);
             assertThatThrownBy(() -> get(StoreProbe.check(missing, fixture.randomness)))
                     .hasMessageContaining("s3://nowhere")
-                    .hasMessageContaining("start-up check 'list'")
+                    .hasMessageContaining("startup check 'list'")
                     .hasMessageContaining("check that the bucket exists");
         }
     }

@@ -35,7 +35,7 @@ class StoreProbeTest {
         assertThatThrownBy(() -> get(StoreProbe.check(store, fixture.randomness)))
                 .hasMessageContaining("memory:test")
                 .hasMessageContaining("'" + step + "'")
-                .hasMessageContaining("to go on, ")
+                .hasMessageContaining("to fix this, ")
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(kind));
     }
@@ -53,7 +53,7 @@ class StoreProbeTest {
                         return memory.put(key, body, nonce).thenApply(x -> ObjectStore.PutOutcome.CREATED);
                     }
                 },
-                "refusal of a second put-if-absent",
+                "rejection of a second put-if-absent",
                 ErrorKind.INVALID);
         assertThat(get(memory.list("", "", 10)).objects()).isEmpty();
     }
@@ -71,7 +71,7 @@ class StoreProbeTest {
                                         : ObjectStore.PutOutcome.CREATED);
                     }
                 },
-                "refusal of a second put-if-absent",
+                "rejection of a second put-if-absent",
                 ErrorKind.INVALID);
     }
 
@@ -86,7 +86,7 @@ class StoreProbeTest {
                                 : memory.create(key, body, nonce);
                     }
                 },
-                "put-if-absent with one winner in a race",
+                "single winner of concurrent put-if-absent requests",
                 ErrorKind.INVALID);
     }
 

@@ -67,7 +67,7 @@ public final class ReservedPorts implements AutoCloseable {
                 socket.close();
             } catch (IOException e) {
                 throw new FreshetException(
-                        ErrorKind.UNAVAILABLE, "Port " + socket.getLocalPort() + " cannot be given up: " + e, e);
+                        ErrorKind.UNAVAILABLE, "Failed to release port " + socket.getLocalPort() + ": " + e, e);
             }
         }
         sockets.clear();

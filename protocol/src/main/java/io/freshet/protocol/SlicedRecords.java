@@ -52,7 +52,7 @@ public final class SlicedRecords implements BaseRecords {
         protected int writeTo(TransferableChannel channel, int previouslyWritten, int remaining)
                 throws java.io.IOException {
             if (previouslyWritten != 0) {
-                throw new IllegalStateException("Sliced records must be taken whole by the channel");
+                throw new IllegalStateException("The channel must consume sliced records completely");
             }
             ByteBuffer[] views = new ByteBuffer[records().slices.size()];
             for (int i = 0; i < views.length; i++) {

@@ -132,15 +132,17 @@ public record StorageConfig(
         if (walCapacityBytes > tailCacheBytes) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The WAL lanes can hold " + walCapacityBytes + " bytes but the tail cache only " + tailCacheBytes
-                            + ": full lanes could not be recovered. Enlarge the tail cache or shrink the WAL");
+                    "The total WAL capacity is " + walCapacityBytes + " bytes, but the tail cache holds only "
+                            + tailCacheBytes
+                            + " bytes, so a full WAL could not be recovered. Increase the tail cache size or reduce"
+                            + " the WAL size");
         }
     }
 
     private static void atLeast(String name, long value, long least) {
         if (value < least) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "Storage " + name + " is " + value + "; it must be at least " + least);
+                    ErrorKind.INVALID, "Storage setting " + name + " is " + value + "; it must be at least " + least);
         }
     }
 }

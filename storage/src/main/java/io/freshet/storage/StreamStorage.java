@@ -111,7 +111,8 @@ public final class StreamStorage implements AutoCloseable {
         recovery.finish();
         recovery.leftBehind().tell(parts.metadata(), parts.segmentReader());
         LOG.info(
-                "Recovered {} WAL records ({} bytes) of {} streams in {} ms; {} were uploaded before, {} rejected",
+                "Recovered {} WAL records ({} bytes) of {} streams in {} ms; {} were already uploaded,"
+                        + " {} were rejected",
                 recovery.keptRecords(),
                 recovery.keptBytes(),
                 tails.all().size(),
@@ -173,7 +174,7 @@ public final class StreamStorage implements AutoCloseable {
     }
 
     private static FreshetException closedError() {
-        return new FreshetException(ErrorKind.UNAVAILABLE, "Storage is closed; open it again");
+        return new FreshetException(ErrorKind.UNAVAILABLE, "Storage is closed; reopen it");
     }
 
     /**
@@ -187,7 +188,7 @@ public final class StreamStorage implements AutoCloseable {
     private void uploadInBackground() {
         uploader.uploadNow().whenComplete((nothing, error) -> {
             if (error != null) {
-                LOG.debug("An upload that was to make room failed", error);
+                LOG.debug("An upload to free up space failed", error);
             }
         });
     }
@@ -239,13 +240,13 @@ public final class StreamStorage implements AutoCloseable {
         String why = known.isEmpty()
                 ? "was deleted"
                 : isStrangers
-                        ? "has another owner, and no lane here holds it"
+                        ? "has another owner and no records in this broker's WALs"
                         : isGivenUp
-                                ? "went on without it after an unclean election"
-                                : "was committed up to " + tail.endOffset() + " by another broker";
+                                ? "continued without the recovered records after an unclean election"
+                                : "was committed up to offset " + tail.endOffset() + " by another broker";
         FreshetException reason = new FreshetException(
-                ErrorKind.FENCED, "Stream " + streamId + " " + why + "; reload the cluster's state");
-        LOG.debug("The recovered tail of stream {} is not needed: it {}", streamId, why);
+                ErrorKind.FENCED, "Stream " + streamId + " " + why + "; refresh the cluster metadata");
+        LOG.debug("The recovered tail of stream {} is not needed: the stream {}", streamId, why);
         if (known.isEmpty() || isStrangers || (isGivenUp && known.get().ownerId() != parts.brokerId())) {
             tails.drop(tail, reason);
         } else {

@@ -368,6 +368,6 @@ class LaneSwitchTest {
     @Test
     void refusesLanesThatTogetherDoNotFitIntoTheTail() {
         fixture.devices.add(new FakeWal.Device(1 << 20));
-        assertThatThrownBy(fixture::start).hasMessageContaining("Enlarge the tail cache or shrink the WAL");
+        assertThatThrownBy(fixture::start).hasMessageContaining("Increase the tail cache size or reduce the WAL size");
     }
 }

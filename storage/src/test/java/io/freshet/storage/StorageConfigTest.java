@@ -28,7 +28,7 @@ class StorageConfigTest {
         assertThatThrownBy(() -> StorageConfig.defaults().withUpload(0, 1))
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.INVALID))
-                .hasMessage("Storage objectBytes is 0; it must be at least 1");
+                .hasMessage("Storage setting objectBytes is 0; it must be at least 1");
         assertThatThrownBy(() -> StorageConfig.defaults().withObjects(1, 1, 10))
                 .hasMessageContaining("blockTargetBytes is 10");
     }

@@ -173,6 +173,6 @@ class StreamRecoveryTest extends OneBrokersStorage {
     @Test
     void refusesAWalThatDoesNotFitIntoTheTail() {
         StorageFixture wrong = new StorageFixture(1, StorageConfig.defaults().withTailCacheBytes(1 << 20), 2 << 20);
-        assertThatThrownBy(wrong::start).hasMessageContaining("Enlarge the tail cache or shrink the WAL");
+        assertThatThrownBy(wrong::start).hasMessageContaining("Increase the tail cache size or reduce the WAL size");
     }
 }

@@ -53,7 +53,8 @@ public final class BackingMemory {
 
     private int ended(int left) {
         if (left < 0) {
-            throw new IllegalStateException("Memory of " + sizeBytes + " bytes was given back more often than held");
+            throw new IllegalStateException(
+                    "Buffer of " + sizeBytes + " bytes was released more often than it was retained");
         }
         return left == 0 ? sizeBytes : 0;
     }

@@ -31,7 +31,7 @@ final class RepeatedTask implements Scheduler.Cancellable {
         try {
             task.run();
         } catch (RuntimeException e) {
-            LOG.error("A repeated task failed; it runs again in {} ms", periodMs, e);
+            LOG.error("A periodic task failed; it will run again in {} ms", periodMs, e);
         }
         scheduleNext();
     }

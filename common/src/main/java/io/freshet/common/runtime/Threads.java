@@ -28,8 +28,7 @@ public final class Threads {
     public static Thread newThread(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler(
-                (t, e) -> LOG.error("Thread {} ended with an uncaught error", t.getName(), e));
+        thread.setUncaughtExceptionHandler((t, e) -> LOG.error("Uncaught exception in thread {}", t.getName(), e));
         return thread;
     }
 

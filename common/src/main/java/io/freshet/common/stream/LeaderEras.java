@@ -28,7 +28,8 @@ public final class LeaderEras {
     /** The first leader epoch of the era that follows. */
     public static int next(int leaderEpoch) {
         if (!hasNext(leaderEpoch)) {
-            throw new IllegalArgumentException("No era follows that of leader epoch " + leaderEpoch);
+            throw new IllegalArgumentException(
+                    "Leader epoch " + leaderEpoch + " is in the last era; there is no next era");
         }
         return (leaderEpoch / SIZE + 1) * SIZE;
     }

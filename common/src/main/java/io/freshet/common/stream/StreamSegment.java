@@ -22,7 +22,7 @@ public record StreamSegment(
         long maxTimestampMs) {
     public StreamSegment {
         if (startOffset < 0 || endOffset <= startOffset || sizeBytes < 0) {
-            throw new IllegalArgumentException("Not a segment: [" + startOffset + ", " + endOffset + ") of stream "
+            throw new IllegalArgumentException("Invalid segment: [" + startOffset + ", " + endOffset + ") of stream "
                     + streamId + ", " + sizeBytes + " bytes");
         }
     }

@@ -46,6 +46,6 @@ public final class Amounts {
         double alone = resource == Resource.PARTITIONS ? 0 : heaviest.of(resource);
         return alone > evenness.mean(resource)
                 ? what + ": one partition alone has " + text(resource, alone) + ", more than the mean"
-                : what + ": no move that is allowed now would make the cluster more even";
+                : what + ": no currently allowed move would improve the balance";
     }
 }

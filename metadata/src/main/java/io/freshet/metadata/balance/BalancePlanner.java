@@ -205,8 +205,8 @@ public final class BalancePlanner {
                         best.to,
                         best.from,
                         back,
-                        "in exchange for " + best.out.topic() + "-" + best.out.partition() + ", which is heavier in "
-                                + why.label() + ": either move alone would not help");
+                        "in exchange for " + best.out.topic() + "-" + best.out.partition()
+                                + ", which has a higher load in " + why.label() + ": neither move alone would help");
             }
         }
         return false;
@@ -222,7 +222,7 @@ public final class BalancePlanner {
                 return i;
             }
         }
-        throw new IllegalStateException("Broker " + partition.leader() + " takes no part");
+        throw new IllegalStateException("Broker " + partition.leader() + " does not participate in balancing");
     }
 
     private void apply(int from, int to, Led partition, String reason) {

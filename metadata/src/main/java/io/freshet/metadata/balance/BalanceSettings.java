@@ -58,37 +58,39 @@ public record BalanceSettings(
                         BOOLEAN,
                         true,
                         MEDIUM,
-                        "Whether partitions are moved between brokers by themselves so that bytes in, bytes out, requests and "
-                                + "partitions are even. This and the other balance keys hold for the cluster and can be "
-                                + "changed while it runs (kafka-configs.sh --entity-type brokers --entity-default).")
+                        "Whether partitions are moved between brokers automatically to balance bytes in, bytes"
+                                + " out, requests and partition counts. This and the other balance settings are"
+                                + " cluster-wide and can be changed dynamically (kafka-configs.sh --entity-type brokers"
+                                + " --entity-default).")
                 .define(
                         MOVES_PER_MINUTE,
                         INT,
                         200,
                         between(1, 100_000),
                         MEDIUM,
-                        "Most partitions that balancing moves in a minute.")
+                        "The maximum number of partitions that balancing moves per minute.")
                 .define(
                         TOLERANCE,
                         DOUBLE,
                         0.1,
                         between(0.01, 1.0),
                         LOW,
-                        "How far a broker's load may be from the mean, as a part of the mean, before partitions move.")
+                        "The maximum deviation of a broker's load from the mean, as a fraction of the mean,"
+                                + " before partitions are moved.")
                 .define(
                         EXCLUDE_TOPICS,
                         LIST,
                         "",
                         LOW,
-                        "Topics whose partitions balancing leaves where they are. A name that ends with * stands for all "
-                                + "topics that begin so.")
+                        "Topics whose partitions are never moved by balancing. A name that ends with * matches"
+                                + " all topics with that prefix.")
                 .define(
                         EXCLUDE_BROKERS,
                         LIST,
                         "",
                         BalanceSettings::requireIds,
                         LOW,
-                        "Ids of brokers from and to which balancing moves nothing.");
+                        "IDs of brokers that balancing never moves partitions from or to.");
     }
 
     private static void requireIds(String name, Object value) {
@@ -100,7 +102,7 @@ public record BalanceSettings(
             } catch (NumberFormatException e) {
                 // refused below
             }
-            throw new ConfigException(name, value, "it lists broker ids, numbers of 0 or more, separated by commas");
+            throw new ConfigException(name, value, "must be a comma-separated list of non-negative broker IDs");
         }
     }
 

@@ -17,7 +17,7 @@ public record Load(double bytesIn, double bytesOut, double requests) {
 
     private static void requireRate(double perSecond) {
         if (!Double.isFinite(perSecond) || perSecond < 0) {
-            throw new IllegalArgumentException("A rate must be a number of 0 or more, not " + perSecond);
+            throw new IllegalArgumentException("A rate must be a non-negative number, not " + perSecond);
         }
     }
 

@@ -16,7 +16,7 @@ public record LoadReport(int brokerId, long brokerEpoch, List<PartitionLoad> hot
         hottest = List.copyOf(hottest);
         if (hottest.size() > MAX_PARTITIONS) {
             throw new IllegalArgumentException(
-                    "A report names at most " + MAX_PARTITIONS + " partitions, not " + hottest.size());
+                    "A report may list at most " + MAX_PARTITIONS + " partitions, not " + hottest.size());
         }
     }
 }

@@ -45,7 +45,7 @@ public final class CommandReader {
     public boolean readBoolean() {
         byte value = readByte();
         if (value != 0 && value != 1) {
-            throw damaged("has " + value + " where 0 or 1 must be");
+            throw damaged("has " + value + " where 0 or 1 is expected");
         }
         return value == 1;
     }
@@ -81,7 +81,7 @@ public final class CommandReader {
     public String readString() {
         String value = readNullableString();
         if (value == null) {
-            throw damaged("has no text where one must be");
+            throw damaged("is missing a required string");
         }
         return value;
     }
@@ -117,7 +117,7 @@ public final class CommandReader {
         ByteBufferAccessor bytes = new ByteBufferAccessor(buffer.slice(buffer.position(), length));
         empty.read(bytes, (short) messageVersion);
         if (bytes.remaining() > 0) {
-            throw damaged("has " + bytes.remaining() + " bytes behind a Kafka message");
+            throw damaged("has " + bytes.remaining() + " trailing bytes after a Kafka message");
         }
         buffer.position(buffer.position() + length);
         return empty;
@@ -126,21 +126,21 @@ public final class CommandReader {
     /** Everything must have been read. */
     public void requireEnd() {
         if (buffer.hasRemaining()) {
-            throw damaged("has " + buffer.remaining() + " bytes more than its version " + version + " knows");
+            throw damaged("has " + buffer.remaining() + " more bytes than version " + version + " defines");
         }
     }
 
     public FreshetException damaged(String how) {
         return new FreshetException(
                 ErrorKind.INVALID,
-                "The encoding of " + what + " is damaged: it " + how + ", at byte " + buffer.position() + " of "
+                "The encoding of " + what + " is corrupt: it " + how + ", at byte " + buffer.position() + " of "
                         + buffer.limit());
     }
 
     private int readCount() {
         int count = readInt();
         if (count < 0 || count > buffer.remaining()) {
-            throw damaged("announces " + count + " elements");
+            throw damaged("declares " + count + " elements");
         }
         return count;
     }

@@ -82,7 +82,7 @@ public final class QueryTypes {
             case 0 -> ObjectState.UNKNOWN;
             case 1 -> ObjectState.LIVE;
             case 2 -> ObjectState.RETIRED;
-            default -> throw in.damaged("has the unknown object state " + number);
+            default -> throw in.damaged("has an unknown object state " + number);
         };
     }
 

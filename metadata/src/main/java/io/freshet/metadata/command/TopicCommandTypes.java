@@ -130,7 +130,7 @@ public final class TopicCommandTypes {
                 return new ConfigChange(known, in.readNullableString());
             }
         }
-        throw in.damaged("names the unknown configuration operation " + operation);
+        throw in.damaged("has an unknown configuration operation " + operation);
     }
 
     private static void writeValues(CommandWriter out, ConfigValues asked) {

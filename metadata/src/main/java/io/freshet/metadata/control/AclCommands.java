@@ -118,8 +118,8 @@ final class AclCommands {
     /** They are written as one batch, whose size has a limit. */
     private static void requireFew(int count) {
         if (count > AclRules.MOST_AT_ONCE) {
-            throw new InvalidRequestException("One request would change " + count + " ACLs; the most is "
-                    + AclRules.MOST_AT_ONCE + ": ask for fewer at a time");
+            throw new InvalidRequestException("The request would change " + count + " ACLs, but the maximum is "
+                    + AclRules.MOST_AT_ONCE + "; split it into smaller requests");
         }
     }
 }

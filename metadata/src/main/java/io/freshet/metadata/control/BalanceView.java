@@ -48,7 +48,7 @@ record BalanceView(
             return "it is not in service";
         }
         if (broker.isStopping()) {
-            return "it is stopping";
+            return "it is shutting down";
         }
         if (broker.isLeaving()) {
             return "it is drained";

@@ -133,7 +133,7 @@ public final class Balancing {
                     view.gather().cluster(view), view.settings().tolerance(), allowed);
         } catch (RuntimeException e) {
             isPlanning.set(false);
-            LOG.error("Balancing could not make a plan", e);
+            LOG.error("Failed to compute a balancing plan", e);
             return;
         }
         if (plan.moves().isEmpty()) {
@@ -142,7 +142,7 @@ public final class Balancing {
         }
         PlannedMove first = plan.moves().get(0);
         LOG.info(
-                "Balancing moves {} partitions, first {}-{} from broker {} to {}: {}",
+                "Balancing is moving {} partitions, starting with {}-{} from broker {} to {}: {}",
                 plan.moves().size(),
                 first.topic(),
                 first.partition(),
@@ -152,7 +152,7 @@ public final class Balancing {
         queue.submit(now -> Decision.of(moves.begin(now, plan.moves()), true)).whenComplete((done, error) -> {
             isPlanning.set(false);
             if (error != null) {
-                LOG.warn("Balancing could not ask for its moves: {}", error.getMessage());
+                LOG.warn("Balancing failed to request its partition moves: {}", error.getMessage());
             }
         });
     }
@@ -231,7 +231,9 @@ public final class Balancing {
                 return CompletableFuture.supplyAsync(() -> description(view, waitedFor), planner);
             } catch (RejectedExecutionException e) {
                 throw new FreshetException(
-                        ErrorKind.UNAVAILABLE, "The controller is stopping, or plans too much at once; retry", e);
+                        ErrorKind.UNAVAILABLE,
+                        "The controller is shutting down or is computing too many plans; retry",
+                        e);
             }
         });
     }
@@ -260,25 +262,25 @@ public final class Balancing {
     private static List<String> notes(BalanceView view, BalancePlan plan, List<Integer> waitedFor, Gathered gathered) {
         List<String> notes = new ArrayList<>();
         if (!view.settings().isEnabled()) {
-            notes.add("Balancing is paused (" + BalanceSettings.ENABLED + "=false): nothing moves");
+            notes.add("Balancing is paused (" + BalanceSettings.ENABLED + "=false): no partitions are moved");
         }
         if (!waitedFor.isEmpty()) {
-            notes.add("Nothing moves before brokers " + waitedFor
-                    + " have reported their loads, which takes some seconds");
+            notes.add("No partitions are moved until brokers " + waitedFor
+                    + " have reported their load, which takes a few seconds");
         }
         if (plan.loads().size() < 2) {
-            notes.add("Fewer than two brokers take part: there is nowhere to move anything");
+            notes.add("Fewer than two brokers participate in balancing: no partitions can be moved");
         }
         int allowed = allowed(view);
         if (plan.moves().size() > allowed) {
-            notes.add("The limit of " + view.settings().movesPerMinute() + " moves a minute ("
-                    + BalanceSettings.MOVES_PER_MINUTE + ") lets " + allowed + " of them begin now");
+            notes.add("The limit of " + view.settings().movesPerMinute() + " moves per minute ("
+                    + BalanceSettings.MOVES_PER_MINUTE + ") allows " + allowed + " of them to start now");
         }
         if (!gathered.underWay.isEmpty()) {
-            notes.add("Moves are under way; partitions are counted where they go");
+            notes.add("Moves are in progress; their partitions are counted on the target brokers");
         }
         if (plan.moves().isEmpty() && plan.leftOver().isEmpty() && plan.loads().size() > 1) {
-            notes.add("Every broker that takes part is near enough to the mean: nothing has to move");
+            notes.add("All participating brokers are close enough to the mean: no moves are needed");
         }
         plan.leftOver().forEach(left -> notes.add(left.substring(0, 1).toUpperCase(Locale.ROOT) + left.substring(1)));
         return notes;

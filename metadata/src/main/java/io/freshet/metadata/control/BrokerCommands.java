@@ -48,9 +48,9 @@ final class BrokerCommands {
         if (!spec.versions().contains(FreshetVersion.of(image))) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Broker " + spec.brokerId() + " knows " + FreshetVersion.FEATURE_NAME + " " + spec.versions()
-                            + ", and the cluster runs at " + FreshetVersion.of(image)
-                            + ": install a version that knows it");
+                    "Broker " + spec.brokerId() + " supports " + FreshetVersion.FEATURE_NAME + " " + spec.versions()
+                            + ", but the cluster is at level " + FreshetVersion.of(image)
+                            + "; install a version that supports this level");
         }
         MemberState before = state.manifests().members().member(spec.brokerId());
         requireNotCopied(before, spec);
@@ -96,9 +96,9 @@ final class BrokerCommands {
                 && told.generation() <= known.generation()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Broker " + spec.brokerId() + " comes with the block WAL " + told.word()
-                            + ", but another process has used it as " + known.word()
-                            + " meanwhile, so this one is a copy: start the broker with the volume that was used last");
+                    "Broker " + spec.brokerId() + " is registering with block WAL " + told.word()
+                            + ", but another process has since used it as " + known.word()
+                            + ", so this WAL is a stale copy; start the broker with the most recently used volume");
         }
     }
 
@@ -110,10 +110,10 @@ final class BrokerCommands {
         if (told != null && known.isPresent() && !told.mayFollow(known.get())) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Broker " + spec.brokerId() + " uses the object store " + told.storeId()
-                            + ", but the cluster's is " + known.get().storeId()
-                            + " (the last but one word in the store's object meta/owner): is a volume not mounted, or does"
-                            + " storage.uri name another place than that of the other brokers?");
+                    "Broker " + spec.brokerId() + " uses object store " + told.storeId() + ", but the cluster uses "
+                            + known.get().storeId()
+                            + " (the second-to-last field of the object meta/owner). Either a volume is not mounted,"
+                            + " or storage.uri points to a different location than on the other brokers");
         }
     }
 
@@ -156,7 +156,7 @@ final class BrokerCommands {
         StreamCommands.requireBrokerEpoch(state.image(), brokerId, brokerEpoch);
         long first = Math.max(0, state.image().producerIds().nextProducerId());
         if (first > Long.MAX_VALUE - PRODUCER_ID_BLOCK) {
-            throw new FreshetException(ErrorKind.INTERNAL, "Producer ids are used up at " + first);
+            throw new FreshetException(ErrorKind.INTERNAL, "Producer IDs are exhausted at " + first);
         }
         ProducerIdsRecord block = new ProducerIdsRecord()
                 .setBrokerId(brokerId)

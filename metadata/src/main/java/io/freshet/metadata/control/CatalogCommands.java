@@ -25,7 +25,7 @@ final class CatalogCommands {
 
     /** Answers false, and changes nothing, if one of the entries is not as expected. */
     static Decision<Boolean> swap(Speculation state, List<EntryChange> changes) {
-        FreshetVersion.require(state.image(), FreshetVersion.TABLES, "A catalog of tables");
+        FreshetVersion.require(state.image(), FreshetVersion.TABLES, "The table catalog");
         changes.forEach(CatalogCommands::requireFits);
         CatalogEntries present = state.catalog();
         if (changes.stream().allMatch(change -> isAt(present, change, change.next()))) {
@@ -40,8 +40,8 @@ final class CatalogCommands {
         if (added > 0 && present.size() + added > MAX_ENTRIES) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The catalog of tables has " + present.size() + " entries, and " + MAX_ENTRIES
-                            + " are the most; drop tables that nobody needs");
+                    "The table catalog has " + present.size() + " entries, and the maximum is " + MAX_ENTRIES
+                            + "; drop unused tables");
         }
         return Decision.of(
                 changes.stream()
@@ -61,10 +61,9 @@ final class CatalogCommands {
                 || (next != null && next.length() > MAX_VALUE_LENGTH)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "An entry of the catalog of tables has a name of "
-                            + change.name().length()
-                            + " characters and a value of " + (next == null ? 0 : next.length()) + "; 1 to "
-                            + MAX_NAME_LENGTH + " and up to " + MAX_VALUE_LENGTH + " are allowed: use shorter names");
+                    "A table catalog entry has a name of " + change.name().length() + " characters and a value of "
+                            + (next == null ? 0 : next.length()) + " characters; the name must have 1 to "
+                            + MAX_NAME_LENGTH + " and the value at most " + MAX_VALUE_LENGTH + ". Use shorter names");
         }
     }
 }

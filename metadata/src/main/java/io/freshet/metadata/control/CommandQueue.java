@@ -104,7 +104,7 @@ public final class CommandQueue {
         if (queuedCount.incrementAndGet() > MAX_QUEUED) {
             queuedCount.decrementAndGet();
             pending.fail(new FreshetException(
-                    ErrorKind.THROTTLED, MAX_QUEUED + " metadata commands are waiting already; retry later"));
+                    ErrorKind.THROTTLED, MAX_QUEUED + " metadata commands are already queued; retry later"));
             return pending.future;
         }
         enqueue(pending);
@@ -212,8 +212,8 @@ public final class CommandQueue {
             proof.fail(new FreshetException(ErrorKind.UNAVAILABLE, notLeading()));
             failRound(new FreshetException(
                     ErrorKind.INDETERMINATE,
-                    "Leadership of quorum epoch " + leadingEpoch
-                            + " was lost before the outcome was known; read the state back"));
+                    "Lost leadership in quorum epoch " + leadingEpoch
+                            + " before the outcome was known; check whether the change was applied"));
         }
         leadingEpoch = isLeading ? leader.epoch() : -1;
         runRounds();
@@ -251,13 +251,14 @@ public final class CommandQueue {
     public void close() {
         refuse();
         failRound(new FreshetException(
-                ErrorKind.INDETERMINATE, "This node stopped before the outcome was known; read the state back"));
+                ErrorKind.INDETERMINATE,
+                "This node stopped before the outcome was known; check whether the change was applied"));
         failQueued(stopping());
         proof.fail(stopping());
     }
 
     private static FreshetException stopping() {
-        return new FreshetException(ErrorKind.UNAVAILABLE, "This metadata node is stopping; use another one");
+        return new FreshetException(ErrorKind.UNAVAILABLE, "This metadata node is shutting down; use another node");
     }
 
     private void runScheduled() {
@@ -281,9 +282,9 @@ public final class CommandQueue {
     private String notLeading() {
         LeaderAndEpoch leader = log.leaderAndEpoch();
         return leader.leaderId().isPresent()
-                ? "Node " + log.nodeId() + " is not the active controller, node "
-                        + leader.leaderId().getAsInt() + " is; send the command there"
-                : "The metadata quorum has no leader now; retry";
+                ? "Node " + log.nodeId() + " is not the active controller; send the command to node "
+                        + leader.leaderId().getAsInt()
+                : "The metadata quorum currently has no leader; retry";
     }
 
     private void runRound() {
@@ -388,7 +389,7 @@ public final class CommandQueue {
                 if (entry.message() instanceof OwnRecord own
                         && own.since() > FreshetVersion.of(image)
                         && !raises(records, own.since())) {
-                    FreshetVersion.require(image, own.since(), "What was asked");
+                    FreshetVersion.require(image, own.since(), "The requested operation");
                 }
             }
         }

@@ -35,7 +35,7 @@ final class CommandTable {
     /** A command that does not go through the queue. */
     <Q, A> CommandTable answer(CommandType<Q, A> type, Function<Q, CompletableFuture<A>> run) {
         if (byId.put(type.id(), run) != null) {
-            throw new IllegalStateException("Two rules for the metadata command " + type.name());
+            throw new IllegalStateException("Duplicate rule for the metadata command " + type.name());
         }
         return this;
     }

@@ -135,7 +135,8 @@ final class ElectionCommands {
         if (leader != null && leader.hasOpenWal()) {
             return new ApiError(
                     Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
-                    "The write-ahead log of broker " + partition.leader + " is being taken over; nothing need be lost");
+                    "The write-ahead log of broker " + partition.leader
+                            + " is being taken over; the partition can recover without data loss");
         }
         OptionalInt newLeader = spread.next(LeaderMoves.wantedReplicas(partition)::contains);
         if (newLeader.isEmpty()) {
@@ -144,14 +145,16 @@ final class ElectionCommands {
         if (!LeaderEras.hasNext(partition.leaderEpoch)) {
             return new ApiError(
                     Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
-                    "Leader epoch " + partition.leaderEpoch + " is of the last era: bring broker " + partition.leader
-                            + " back, or copy what can be read into a new topic");
+                    "Leader epoch " + partition.leaderEpoch
+                            + " is in the last era, so no further unclean election is possible; restart broker "
+                            + partition.leader + ", or copy the readable records to a new topic");
         }
         boolean hasWish = state.manifests().members().wishedOwner(topic.id(), partitionId) != MoveWish.NONE;
         LeaderMoves.addUnclean(
                 records, state.image(), topic.id(), partitionId, partition, newLeader.getAsInt(), hasWish);
         LOG.warn(
-                "{}-{} goes from broker {} to broker {} by an unclean election: from offset {} on, what only broker {} can read is given up",
+                "Unclean election moves {}-{} from broker {} to broker {}: records starting at offset {}"
+                        + " that only broker {} can read are discarded",
                 topic.name(),
                 partitionId,
                 partition.leader,

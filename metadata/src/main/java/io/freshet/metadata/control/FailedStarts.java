@@ -41,9 +41,9 @@ final class FailedStarts {
         if (waitedNs < TimeUnit.MILLISECONDS.toNanos(LONGEST_WAIT_MS)) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "The last start of broker " + brokerId
-                            + " ended before it served anybody: this one waits until other"
-                            + " brokers have taken over what it leads");
+                    "The previous start of broker " + brokerId
+                            + " ended before it served any client; registration is delayed until other brokers have"
+                            + " taken over its partitions");
         }
     }
 

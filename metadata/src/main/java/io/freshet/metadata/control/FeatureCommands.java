@@ -75,8 +75,8 @@ final class FeatureCommands {
     /** A controller registers once for each start, so that one which votes must stay known: its levels count. */
     Decision<Boolean> unregister(Speculation state, int controllerId) {
         if (!state.image().features().metadataVersionOrThrow().isControllerUnregistrationSupported()) {
-            throw new UnsupportedVersionException("Controllers can be unregistered from metadata.version "
-                    + MetadataVersion.IBP_4_4_IV0.version() + " on; raise it with kafka-features.sh");
+            throw new UnsupportedVersionException("Unregistering a controller requires metadata.version "
+                    + MetadataVersion.IBP_4_4_IV0.version() + " or later; upgrade it with kafka-features.sh");
         }
         if (state.image().cluster().controllers().get(controllerId) == null) {
             throw new ControllerIdNotRegisteredException(
@@ -84,7 +84,7 @@ final class FeatureCommands {
         }
         if (isVoter.test(controllerId)) {
             throw new InvalidRequestException("Controller " + controllerId
-                    + " votes; remove it from the quorum with kafka-metadata-quorum.sh remove-controller first");
+                    + " is a voter; remove it from the quorum with kafka-metadata-quorum.sh remove-controller first");
         }
         return Decision.of(
                 List.of(new ApiMessageAndVersion(
@@ -142,13 +142,13 @@ final class FeatureCommands {
             return new ApiError(
                     Errors.INVALID_UPDATE_VERSION,
                     "Feature " + feature
-                            + " is not one that can be changed here; kafka-features.sh describe lists them");
+                            + " cannot be updated; kafka-features.sh describe lists the supported features");
         }
         if (level < present) {
             return new ApiError(
                     Errors.INVALID_UPDATE_VERSION,
-                    feature + " is at " + present + " and cannot go back to " + level
-                            + ": the metadata log may hold what older versions cannot read");
+                    "Cannot downgrade " + feature + " from " + present + " to " + level
+                            + ": the metadata log may contain records that older versions cannot read");
         }
         for (BrokerRegistration broker : image.cluster().brokers().values()) {
             if (!knows(broker.supportedFeatures(), feature, level)) {
@@ -174,9 +174,10 @@ final class FeatureCommands {
                 Errors.INVALID_UPDATE_VERSION,
                 node
                         + (range == null
-                                ? " does not know " + feature
-                                : " knows " + feature + " " + range.min() + " to " + range.max())
-                        + ", not " + level + ": upgrade it first, or remove it from the cluster");
+                                ? " does not support " + feature
+                                : " supports " + feature + " " + range.min() + " to " + range.max())
+                        + ", but level " + level
+                        + " was requested; upgrade the node first, or remove it from the cluster");
     }
 
     /** Of what happened before there is no record: the careful answer is that anything may have been. */

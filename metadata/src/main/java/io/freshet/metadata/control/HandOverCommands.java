@@ -31,12 +31,12 @@ final class HandOverCommands {
             throw new FreshetException(
                     ErrorKind.FENCED,
                     "The session of broker " + brokerId + ", epoch " + brokerEpoch
-                            + ", is over; it has nothing to hand over any more");
+                            + ", has ended; it has no partitions left to hand over");
         }
         if (partitions.size() > MAX_PARTITIONS) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Cannot hand over " + partitions.size() + " partitions at once; name at most " + MAX_PARTITIONS);
+                    "Cannot hand over " + partitions.size() + " partitions at once; the maximum is " + MAX_PARTITIONS);
         }
         Map<Integer, Standing> standings = Standing.of(state);
         List<ApiMessageAndVersion> records = new ArrayList<>();

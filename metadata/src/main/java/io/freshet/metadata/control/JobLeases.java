@@ -36,8 +36,8 @@ final class JobLeases {
         if (job.isEmpty() || job.length() > MAX_JOB_LENGTH || durationMs < 1 || durationMs > MAX_DURATION_MS) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Cannot lease the job '" + job + "' for " + durationMs + " ms; give it a name of 1 to "
-                            + MAX_JOB_LENGTH + " characters and ask for 1 to " + MAX_DURATION_MS + " ms");
+                    "Cannot lease job '" + job + "' for " + durationMs + " ms; the name must have 1 to "
+                            + MAX_JOB_LENGTH + " characters and the duration must be 1 to " + MAX_DURATION_MS + " ms");
         }
         long nowNs = clock.nanoTime();
         Lease held = leases.get(job);
@@ -55,7 +55,7 @@ final class JobLeases {
         leases.values().removeIf(lease -> !lease.isLive(nowNs));
         if (leases.size() >= MAX_LEASES) {
             throw new FreshetException(
-                    ErrorKind.THROTTLED, MAX_LEASES + " jobs are leased already; retry when one has ended");
+                    ErrorKind.THROTTLED, MAX_LEASES + " jobs are already leased; retry when a lease has ended");
         }
     }
 

@@ -104,7 +104,7 @@ final class MemberCommands {
         MemberState member = presentMember(state, known);
         if (!member.isLapsed()) {
             throw new InvalidRequestException("Broker " + brokerId
-                    + " is alive, or was a moment ago; stop it, and try again when its session is over");
+                    + " still has an active session; stop the broker and retry after its session has expired");
         }
         return Decision.of(
                 List.of(new ApiMessageAndVersion(

@@ -36,7 +36,7 @@ final class PartitionCommands {
         for (CreatePartitionsTopic topic : topics) {
             ApiError error = ApiError.NONE;
             if (!seen.add(topic.name())) {
-                error = new ApiError(Errors.INVALID_REQUEST, "Topic " + topic.name() + " is named more than once.");
+                error = new ApiError(Errors.INVALID_REQUEST, "Topic " + topic.name() + " is listed more than once.");
             } else {
                 try {
                     nextStreamId += add(state.image(), placement, topic, nextStreamId, records);

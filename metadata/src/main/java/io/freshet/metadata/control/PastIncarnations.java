@@ -22,8 +22,8 @@ final class PastIncarnations {
         if (past.contains(spec.incarnationId())) {
             throw new FreshetException(
                     ErrorKind.FENCED,
-                    "Broker " + spec.brokerId() + " has registered anew since incarnation " + spec.incarnationId()
-                            + " did; this request came too late");
+                    "Broker " + spec.brokerId() + " has re-registered since incarnation " + spec.incarnationId()
+                            + " registered; this request is stale");
         }
     }
 

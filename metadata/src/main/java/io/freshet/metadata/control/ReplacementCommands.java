@@ -76,8 +76,8 @@ final class ReplacementCommands {
     /** Every stream's segments follow one another, and the inserted ones cover what the removed ones did. */
     private static void requireWhole(Map<Long, List<StreamSegment>> removed, Map<Long, List<StreamSegment>> inserted) {
         if (!removed.keySet().equals(inserted.keySet())) {
-            throw invalid("removes segments of the streams " + removed.keySet() + " but inserts into the streams "
-                    + inserted.keySet() + "; name segments of both kinds for each stream");
+            throw invalid("removes segments of streams " + removed.keySet() + " but inserts into streams "
+                    + inserted.keySet() + "; each stream needs both removed and inserted segments");
         }
         removed.forEach((streamId, leaving) -> {
             List<StreamSegment> coming = segmentsOf(inserted, streamId);
@@ -85,7 +85,8 @@ final class ReplacementCommands {
             requireNoGap("inserted", coming);
             if (startOf(leaving) != startOf(coming) || endOf(leaving) != endOf(coming)) {
                 throw invalid("removes offsets " + startOf(leaving) + " to " + endOf(leaving) + " of stream " + streamId
-                        + " but inserts " + startOf(coming) + " to " + endOf(coming) + "; cover the same offsets");
+                        + " but inserts " + startOf(coming) + " to " + endOf(coming)
+                        + "; both must cover the same offsets");
             }
         });
     }
@@ -93,10 +94,10 @@ final class ReplacementCommands {
     private static void requireNoGap(String kind, List<StreamSegment> segments) {
         for (int i = 1; i < segments.size(); i++) {
             if (segments.get(i).startOffset() != segments.get(i - 1).endOffset()) {
-                throw invalid("names " + kind + " segments of stream "
-                        + segments.get(i).streamId() + " of which one ends at "
-                        + segments.get(i - 1).endOffset() + " and the next begins at "
-                        + segments.get(i).startOffset() + "; sort them and leave no gap");
+                throw invalid("lists " + kind + " segments of stream "
+                        + segments.get(i).streamId() + " where one ends at "
+                        + segments.get(i - 1).endOffset() + " and the next starts at "
+                        + segments.get(i).startOffset() + "; they must be sorted and have no gaps");
             }
         }
     }
@@ -115,19 +116,20 @@ final class ReplacementCommands {
         for (NewObject object : wanted.objects()) {
             if (object.objectId() < 1 || object.objectId() >= nextObjectId) {
                 throw invalid(
-                        "names the object " + object.objectId() + ", which was never reserved; reserve ids first");
+                        "refers to object " + object.objectId() + ", which was never reserved; reserve IDs first");
             }
             if (!listed.add(object.objectId()) || object.sizeBytes() < 0) {
-                throw invalid("names the object " + object + " twice or with a negative size; name it once");
+                throw invalid("lists object " + object + " twice or with a negative size; list it once");
             }
         }
         for (StreamSegment segment : wanted.inserted()) {
             if (!listed.contains(segment.objectId())) {
-                throw invalid("inserts " + segment + ", whose object is none of the new ones; list it with its size");
+                throw invalid("inserts " + segment
+                        + ", whose object is not one of the new objects; list that object with its size");
             }
         }
         if (listed.isEmpty()) {
-            throw invalid("names no new object; there is nothing to commit");
+            throw invalid("lists no new object; there is nothing to commit");
         }
     }
 

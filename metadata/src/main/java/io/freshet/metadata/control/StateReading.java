@@ -34,8 +34,9 @@ final class StateReading {
             if (state.appliedOffset() < query.minOffset()) {
                 throw new FreshetException(
                         ErrorKind.UNAVAILABLE,
-                        "This node has applied the log up to " + state.appliedOffset() + ", a manifest is wanted at "
-                                + query.minOffset() + " or later; retry");
+                        "This node has applied the log up to offset " + state.appliedOffset()
+                                + ", but the manifest was requested at offset " + query.minOffset()
+                                + " or later; retry");
             }
             return read(state, reads -> reads.manifests(query));
         });
@@ -64,14 +65,15 @@ final class StateReading {
         if (count < 0 || count > StateQueries.MAX_OBJECTS) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    count + " objects are too many for one query; ask for " + StateQueries.MAX_OBJECTS + " at most");
+                    "Cannot query " + count + " objects at once; the maximum is " + StateQueries.MAX_OBJECTS);
         }
     }
 
     private <T> CompletableFuture<T> read(ClusterState state, Function<StateReads, T> look) {
         if (state.tablesOffset() > state.appliedOffset()) {
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "This node's tables are ahead of its image while it starts; retry");
+                    ErrorKind.UNAVAILABLE,
+                    "This node is starting, and its manifest store is ahead of its metadata image; retry");
         }
         StateReads reads = state.freezeForLookUps();
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -86,7 +88,7 @@ final class StateReading {
         } catch (RejectedExecutionException e) {
             reads.close();
             throw new FreshetException(
-                    ErrorKind.THROTTLED, "Too many questions wait for this node's tables; retry later", e);
+                    ErrorKind.THROTTLED, "Too many queries are queued for this node's manifest store; retry later", e);
         }
         return answer;
     }

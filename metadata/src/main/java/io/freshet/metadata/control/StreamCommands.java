@@ -64,7 +64,7 @@ final class StreamCommands {
     Decision<IdRange> reserveObjectIds(Speculation state, int count) {
         if (count < 1 || count > 1_000_000) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "Cannot reserve " + count + " object ids; ask for 1 to 1000000");
+                    ErrorKind.INVALID, "Cannot reserve " + count + " object IDs; the count must be 1 to 1000000");
         }
         long first = state.manifests().nextObjectId();
         return Decision.of(List.of(new NextIdsRecord(0, first + count).versioned()), new IdRange(first, first + count));
@@ -77,7 +77,7 @@ final class StreamCommands {
         }
         if (commit.objectId() < 1 || commit.objectId() >= state.manifests().nextObjectId()) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "Object id " + commit.objectId() + " was never reserved; reserve ids first");
+                    ErrorKind.INVALID, "Object ID " + commit.objectId() + " was never reserved; reserve IDs first");
         }
         state.manifests().prefetchStreams(commit.segments().stream().map(SegmentCommit::segment));
         Set<Long> refused = new TreeSet<>();
@@ -148,8 +148,8 @@ final class StreamCommands {
         if (partition.leaderEpoch != leaderEpoch) {
             throw new FreshetException(
                     ErrorKind.FENCED,
-                    "Stream " + streamId + " is in leader epoch " + partition.leaderEpoch + ", not " + leaderEpoch
-                            + ": another owner has taken it; reload the partition");
+                    "Stream " + streamId + " has leader epoch " + partition.leaderEpoch + ", not " + leaderEpoch
+                            + ": another broker has taken it over; reload the partition");
         }
         if (newStartOffset <= stream.startOffset()) {
             return Decision.of(List.of(), true);

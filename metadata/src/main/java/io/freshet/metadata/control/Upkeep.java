@@ -148,7 +148,7 @@ public final class Upkeep {
             int id = broker.id();
             if (sessions.isOver(id, broker.epoch()) && !isLapsed(state, id) && ending.add(id)) {
                 LOG.warn(
-                        "Broker {}, epoch {}, was not heard of for {} ms; it is fenced",
+                        "Fencing broker {}, epoch {}: no heartbeat received for {} ms",
                         id,
                         broker.epoch(),
                         sessionTimeoutMs);

@@ -32,8 +32,9 @@ final class WalCommands {
         if (wals.isBelowRetired(brokerId, brokerEpoch) || (wal != null && wal.isSealed())) {
             throw new FreshetException(
                     ErrorKind.FENCED,
-                    name(brokerId, brokerEpoch) + " is sealed or retired: another process has taken it over;"
-                            + " register anew and open a WAL of the new epoch");
+                    name(brokerId, brokerEpoch)
+                            + " is sealed or retired because another process has taken it over; re-register and open a"
+                            + " WAL with the new epoch");
         }
         return wal == null ? changed(new OpenWalRecord(brokerId, brokerEpoch)) : unchanged();
     }
@@ -43,16 +44,15 @@ final class WalCommands {
         WalState wal = wals.wal(seal.brokerId(), seal.brokerEpoch());
         String name = name(seal.brokerId(), seal.brokerEpoch());
         if (wal == null) {
-            throw invalid(name + " was never opened, or is retired already; read the list of WALs again");
+            throw invalid(name + " was never opened or is already retired; reload the list of WALs");
         }
         if (wal.isSealed()) {
             boolean isSame = wal.sealedEndSlot() == seal.endSlot()
                     && wals.streamEnds(seal.brokerId(), seal.brokerEpoch()).equals(seal.streamEnds());
             if (!isSame) {
-                throw invalid(
-                        name + " is sealed already at slot " + wal.sealedEndSlot() + ", not with the seal at slot "
-                                + seal.endSlot() + " and " + seal.streamEnds().size()
-                                + " streams; read the seal that stands and go by it");
+                throw invalid(name + " is already sealed at slot " + wal.sealedEndSlot()
+                        + ", which differs from the requested seal at slot " + seal.endSlot() + " with "
+                        + seal.streamEnds().size() + " streams; read and use the existing seal");
             }
             return unchanged();
         }
@@ -61,8 +61,8 @@ final class WalCommands {
                     + wal.startSlot() + "; list its slots again from there");
         }
         if (seal.streamEnds().values().stream().anyMatch(end -> end < 1)) {
-            throw invalid("The seal of " + name + " names a stream that ends at or below offset 0; leave out streams"
-                    + " without records");
+            throw invalid("The seal of " + name
+                    + " lists a stream that ends at or below offset 0; omit streams without records");
         }
         return changed(new SealWalRecord(seal));
     }
@@ -74,7 +74,7 @@ final class WalCommands {
             if (wals.isBelowRetired(brokerId, brokerEpoch)) {
                 return unchanged();
             }
-            throw invalid(name(brokerId, brokerEpoch) + " was never opened; open it before the first slot");
+            throw invalid(name(brokerId, brokerEpoch) + " was never opened; open it before writing the first slot");
         }
         if (!wal.isSealed()) {
             // A recoverer lists from the start slot on: if its owner trimmed now, deleted slots would look like the
@@ -95,8 +95,9 @@ final class WalCommands {
         if (registration != null && registration.fenced()) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Broker " + brokerId + " is fenced: others may be ending its WAL, which is not trimmed meanwhile;"
-                            + " repeat when it is unfenced");
+                    "Broker " + brokerId
+                            + " is fenced, so its WAL cannot be trimmed while other brokers may be sealing it; retry"
+                            + " when the broker is unfenced");
         }
     }
 
@@ -110,8 +111,8 @@ final class WalCommands {
             return;
         }
         if (startSlot > wal.sealedEndSlot()) {
-            throw invalid(name + " ends at slot " + wal.sealedEndSlot()
-                    + ", where its fence lies; it cannot be trimmed to" + " slot " + startSlot + ": retire it instead");
+            throw invalid(name + " ends with its fence at slot " + wal.sealedEndSlot()
+                    + " and cannot be trimmed to slot " + startSlot + "; retire it instead");
         }
         if (startSlot < wal.sealedEndSlot()) {
             throw invalid(name + " is sealed and can only be trimmed as a whole, to slot " + wal.sealedEndSlot()
@@ -120,9 +121,9 @@ final class WalCommands {
         state.manifests().wals().streamEnds(wal.brokerId(), wal.brokerEpoch()).forEach((streamId, end) -> {
             StreamBounds stream = state.manifests().bounds(streamId);
             if (stream != null && stream.endOffset() < end) {
-                throw invalid(name + " holds records of stream " + streamId + " up to offset " + end
-                        + ", and objects hold them up to " + stream.endOffset()
-                        + " only; trim it when they are uploaded");
+                throw invalid(name + " contains records of stream " + streamId + " up to offset " + end
+                        + ", but they are uploaded only up to offset " + stream.endOffset()
+                        + "; trim it after the upload");
             }
         });
     }
@@ -133,11 +134,12 @@ final class WalCommands {
             return unchanged();
         }
         if (!wal.isSealed()) {
-            throw invalid(name(brokerId, brokerEpoch) + " is not sealed, its owner may still write it; seal it first");
+            throw invalid(
+                    name(brokerId, brokerEpoch) + " is not sealed, so its owner may still write to it; seal it first");
         }
         if (!wal.isFreed()) {
-            throw invalid(name(brokerId, brokerEpoch) + " holds slots " + wal.startSlot() + " to " + wal.sealedEndSlot()
-                    + "; trim it first");
+            throw invalid(name(brokerId, brokerEpoch) + " still contains slots " + wal.startSlot() + " to "
+                    + wal.sealedEndSlot() + "; trim it first");
         }
         return changed(new RetireWalRecord(brokerId, brokerEpoch));
     }

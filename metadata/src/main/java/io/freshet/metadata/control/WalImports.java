@@ -32,13 +32,13 @@ final class WalImports {
             throw new FreshetException(
                     ErrorKind.FENCED,
                     "Broker " + brokerId + ", epoch " + brokerEpoch
-                            + ", is not one whose session is over: it is back, or never ended; leave its WAL to it");
+                            + ", has no expired session: it has re-registered or never failed, so its WAL must not be imported");
         }
         WalView wals = state.manifests().wals();
         boolean hasRecords = !seal.streamEnds().isEmpty();
         if (member.walLanes().stream().allMatch(FailoverPlanner.SHARED_LANE::equals)) {
             if (hasRecords && !isKnown(wals, seal)) {
-                throw invalid(brokerId, "was brought in by another process; nothing is left to do");
+                throw invalid(brokerId, "it was already imported by another process; no action is needed");
             }
             return Decision.of(List.of(), true);
         }
@@ -85,19 +85,18 @@ final class WalImports {
         if (seal.brokerId() != brokerId || seal.brokerEpoch() <= brokerEpoch || seal.brokerEpoch() > lastOffset) {
             throw invalid(
                     brokerId,
-                    "cannot be known as that of broker " + seal.brokerId() + ", epoch " + seal.brokerEpoch()
-                            + ": the epoch has to be in " + (brokerEpoch + 1) + ".." + lastOffset);
+                    "it cannot be registered for broker " + seal.brokerId() + ", epoch " + seal.brokerEpoch()
+                            + "; the epoch must be in the range " + (brokerEpoch + 1) + ".." + lastOffset);
         }
         if (wals.wal(brokerId, seal.brokerEpoch()) != null || wals.isBelowRetired(brokerId, seal.brokerEpoch())) {
-            throw invalid(brokerId, "cannot be known under epoch " + seal.brokerEpoch() + ", which another WAL has");
+            throw invalid(brokerId, "epoch " + seal.brokerEpoch() + " is already used by another WAL");
         }
         if (seal.endSlot() < 1 || seal.streamEnds().values().stream().anyMatch(end -> end < 1)) {
-            throw invalid(brokerId, "needs slots, and streams that end above offset 0");
+            throw invalid(brokerId, "it must have slots, and its streams must end above offset 0");
         }
     }
 
     private static FreshetException invalid(int brokerId, String what) {
-        return new FreshetException(
-                ErrorKind.INVALID, "What a lane of broker " + brokerId + " held, brought in as a WAL, " + what);
+        return new FreshetException(ErrorKind.INVALID, "Cannot import the WAL of broker " + brokerId + ": " + what);
     }
 }

@@ -87,7 +87,7 @@ public final class ManifestFollower {
             Clock clock,
             Settings settings) {
         this.state = state;
-        this.holdings = Objects.requireNonNull(state.holdings(), "the state keeps everything");
+        this.holdings = Objects.requireNonNull(state.holdings(), "the state is not limited to led streams");
         this.led = new LedStreams(brokerId, state.manifests());
         this.leader = leader;
         this.metadataThread = metadataThread;
@@ -174,8 +174,8 @@ public final class ManifestFollower {
         }
         late.forEach(waiter -> waiter.future.completeExceptionally(new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "The quorum's leader has not sent the stream's manifest for " + TimeUnit.NANOSECONDS.toSeconds(WAIT_NS)
-                        + " s; this node goes on asking, retry")));
+                "The quorum leader has not sent the stream's manifest within " + TimeUnit.NANOSECONDS.toSeconds(WAIT_NS)
+                        + " s; this node keeps requesting it. Retry")));
     }
 
     /** Completes when the stream's manifest is whole here; from any thread. */
@@ -185,8 +185,8 @@ public final class ManifestFollower {
         }
         CompletableFuture<Void> whole = new CompletableFuture<>();
         if (!metadataThread.run(() -> await(streamId, whole))) {
-            whole.completeExceptionally(
-                    new FreshetException(ErrorKind.UNAVAILABLE, "This metadata node is stopping; use another one"));
+            whole.completeExceptionally(new FreshetException(
+                    ErrorKind.UNAVAILABLE, "This metadata node is shutting down; use another node"));
         }
         return whole;
     }
@@ -214,7 +214,7 @@ public final class ManifestFollower {
     private static FreshetException notLed(long streamId) {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "Stream " + streamId + " is not led by this broker (any more); look at the image again");
+                "Stream " + streamId + " is not led by this broker; refresh the cluster metadata");
     }
 
     private void ask() {
@@ -264,7 +264,7 @@ public final class ManifestFollower {
             try {
                 take(load, i, answer);
             } catch (FreshetException e) {
-                LOG.error("The manifest of stream {} is asked for anew", load.streamId(), e);
+                LOG.error("Requesting the manifest of stream {} again", load.streamId(), e);
                 holdings.release(List.of(load.streamId()));
                 begin(load.streamId());
                 continue;
@@ -285,8 +285,8 @@ public final class ManifestFollower {
         if (page.streamId() != load.streamId()) {
             throw new FreshetException(
                     ErrorKind.INTERNAL,
-                    "The manifest of stream " + page.streamId() + " came where that of stream " + load.streamId()
-                            + " was asked for");
+                    "Received the manifest of stream " + page.streamId() + " instead of the requested stream "
+                            + load.streamId());
         }
         load.addPage(page.segments(), answer.offset(), page.isLast());
     }
@@ -296,14 +296,14 @@ public final class ManifestFollower {
         long pauseMs = BACKOFF.delayMs(++failures);
         notBeforeNs = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
         LOG.warn(
-                "The manifests of {} streams that this broker leads could not be read from the quorum's leader ({}: {}); trying"
-                        + " again in {} ms{}",
+                "Failed to fetch the manifests of {} streams led by this broker from the quorum leader"
+                        + " ({}: {}); retrying in {} ms{}",
                 asked.size(),
                 error.kind(),
                 error.getMessage(),
                 pauseMs,
                 error.kind() == ErrorKind.INVALID
-                        ? ". Until the nodes that vote are upgraded, these streams cannot be served here"
+                        ? ". This broker cannot serve these streams until the voters are upgraded"
                         : "");
     }
 

@@ -20,8 +20,8 @@ final class ControlRecords {
             return MethodHandles.privateLookupIn(owner, MethodHandles.lookup()).findVarHandle(owner, name, type);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
-                    "This is not the kafka-raft that this server was built with: " + owner.getName() + " has no " + name
-                            + "; run the libraries of one distribution only",
+                    "The kafka-raft library differs from the one this server was built with: " + owner.getName()
+                            + " has no " + name + "; use the libraries of a single distribution",
                     e);
         }
     }

@@ -30,7 +30,7 @@ public final class LonelyChannel implements NetworkChannel {
         return CompletableFuture.failedFuture(new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 "No route to quorum node " + request.destination()
-                        + ": this node was started as a quorum of one; give it a channel to its peers"));
+                        + ": this node was started as a single-voter quorum; configure a channel to its peers"));
     }
 
     @Override

@@ -83,8 +83,8 @@ public final class PeerRequests implements AutoCloseable {
         } else if (response.responseBody() == null) {
             answered.completeExceptionally(new FreshetException(
                     ErrorKind.INDETERMINATE,
-                    "No answer to " + response.requestHeader().apiKey() + " from node " + to
-                            + ": the connection was lost or not made; retry"));
+                    "No response to " + response.requestHeader().apiKey() + " from node " + to
+                            + ": the connection was lost or could not be established; retry"));
         } else {
             answered.complete(response.responseBody());
         }

@@ -106,8 +106,8 @@ public final class RaftMetadataLog implements MetadataLog {
         if (fault instanceof ClusterAuthorizationException) {
             FreshetException refused = new FreshetException(
                     ErrorKind.DENIED,
-                    "The controllers refuse this node: who it is to them may not do CLUSTER_ACTION. Name it in super.users of"
-                            + " every controller, and restart it",
+                    "The controllers denied this node access: its principal is not authorized for"
+                            + " CLUSTER_ACTION. Add the principal to super.users on every controller, and restart this node",
                     fault);
             faultSink.accept(refused);
             return refused;
@@ -124,17 +124,17 @@ public final class RaftMetadataLog implements MetadataLog {
         } catch (NotLeaderException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "This node does not lead the quorum in epoch " + leaderEpoch + " any more; retry at the new leader",
+                    "This node is no longer the quorum leader in epoch " + leaderEpoch + "; retry on the new leader",
                     e);
         } catch (RecordBatchTooLargeException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "A command of " + records.size() + " records exceeds the largest metadata batch of "
+                    "A command of " + records.size() + " records exceeds the maximum metadata batch size of "
                             + KafkaRaftClient.MAX_BATCH_SIZE_BYTES + " bytes; split it",
                     e);
         } catch (BufferAllocationException | IllegalStateException e) {
             throw new FreshetException(
-                    ErrorKind.THROTTLED, "Too many metadata records wait to be written; retry later", e);
+                    ErrorKind.THROTTLED, "Too many metadata records are waiting to be written; retry later", e);
         }
     }
 
@@ -288,7 +288,7 @@ public final class RaftMetadataLog implements MetadataLog {
     }
 
     private static FreshetException closed() {
-        return new FreshetException(ErrorKind.UNAVAILABLE, "This node's metadata log is closed; ask another node");
+        return new FreshetException(ErrorKind.UNAVAILABLE, "This node's metadata log is closed; use another node");
     }
 
     static void quietly(String what, Closing closing) {
@@ -297,7 +297,7 @@ public final class RaftMetadataLog implements MetadataLog {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            LOG.warn("Closing the metadata log's {} failed", what, e);
+            LOG.warn("Failed to close the metadata log's {}", what, e);
         }
     }
 

@@ -73,7 +73,7 @@ final class SteadySnapshotWriter<T> implements SnapshotWriter<T> {
                 file.force(false);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot flush snapshot " + snapshotId() + " to the disk", e);
+            throw new UncheckedIOException("Cannot flush snapshot " + snapshotId() + " to disk", e);
         }
     }
 

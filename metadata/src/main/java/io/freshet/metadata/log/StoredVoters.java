@@ -50,7 +50,7 @@ public final class StoredVoters {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     "Cannot read the voter set in " + logDirectory + ": " + e.getMessage()
-                            + "; check the disk and the directory's rights",
+                            + "; check the disk and the directory permissions",
                     e);
         }
     }

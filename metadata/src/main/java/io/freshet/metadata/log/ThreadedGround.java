@@ -60,12 +60,12 @@ final class ThreadedGround implements RaftGround {
             requireSnapshotWithin(kafkas);
             return new LeanFlushLog(kafkas, logDirectory);
         } catch (IllegalStateException e) {
-            throw incomplete("no snapshot holds what was before its first record", e);
+            throw incomplete("no snapshot covers the offsets before its first record", e);
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     "Cannot open the metadata log in " + logDirectory + ": " + e.getMessage()
-                            + "; check the disk and the directory's rights",
+                            + "; check the disk and the directory permissions",
                     e);
         }
     }
@@ -78,7 +78,8 @@ final class ThreadedGround implements RaftGround {
                     String.valueOf(Snapshots.snapshotPath(logDirectory, newest).getFileName());
             log.close();
             throw incomplete(
-                    "its snapshot " + name + " ends behind the last record of a later epoch: they are of two histories",
+                    "its snapshot " + name
+                            + " ends after the last record of a later epoch, so the snapshot and the log have diverged",
                     null);
         }
     }
@@ -86,12 +87,13 @@ final class ThreadedGround implements RaftGround {
     private FreshetException incomplete(String why, @Nullable Throwable cause) {
         return new FreshetException(
                 ErrorKind.CORRUPT,
-                "The metadata log in " + logDirectory + " is not whole: " + why
-                        + ". Put all files of the directory back as they were together (*.log, *.checkpoint,"
-                        + " leader-epoch-checkpoint, quorum-state). If that cannot be done, move the metadata directory"
-                        + " away, and: if most voters live, format this node anew without initial controllers and add it to"
-                        + " them; if it was the only voter, restore it with metadata.mirror=sync if the bucket holds a"
-                        + " mirror, or else with bin/freshet storage fsck --rebuild",
+                "The metadata log in " + logDirectory + " is incomplete: " + why
+                        + ". Restore all files of the directory from the same point in time (*.log, *.checkpoint,"
+                        + " leader-epoch-checkpoint, quorum-state). If that is not possible, move the metadata"
+                        + " directory aside. Then, if a majority of the voters is running, reformat this node"
+                        + " without initial controllers and add it to the quorum. If it was the only voter,"
+                        + " restore it with metadata.mirror=sync if the bucket contains a mirror, or otherwise"
+                        + " with bin/freshet storage fsck --rebuild",
                 cause);
     }
 

@@ -43,9 +43,10 @@ record Incarnations(Uuid current, Optional<Uuid> previous) {
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
-                    "Cannot read " + file + " (" + e + "): it says which pieces of the metadata mirror are this"
-                            + " directory's. Restore the file, or move the directory away and start again with"
-                            + " metadata.mirror=sync to restore it from the mirror",
+                    "Cannot read " + file + " (" + e
+                            + "), which records the metadata mirror segments written from this directory. Restore the"
+                            + " file, or move the directory aside and restart with metadata.mirror=sync to restore it"
+                            + " from the mirror",
                     e);
         }
     }
@@ -67,7 +68,7 @@ record Incarnations(Uuid current, Optional<Uuid> previous) {
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Cannot write " + file + ": " + e.getMessage() + "; check the disk and the directory's rights",
+                    "Cannot write " + file + ": " + e.getMessage() + "; check the disk and the directory permissions",
                     e);
         }
     }

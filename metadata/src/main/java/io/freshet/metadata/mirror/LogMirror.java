@@ -112,7 +112,7 @@ public final class LogMirror implements CommitPath {
     private void dropIfTooMuch() {
         if (waitingBytes > settings.maxWaitingBytes()) {
             LOG.warn(
-                    "The metadata mirror is {} bytes behind; a snapshot will take the place of its records",
+                    "The metadata mirror is {} bytes behind; a snapshot will replace the pending records",
                     waitingBytes);
             waiting.clear();
             waitingBytes = 0;
@@ -214,13 +214,14 @@ public final class LogMirror implements CommitPath {
         if (piece != inFlight || isClosed) {
             return;
         }
-        String what = "The metadata mirror in " + session.store().describe() + " has not taken " + piece.key() + " for "
-                + settings.stallAfterMs() + " ms (" + piece.lastError() + ")";
-        LOG.warn("{}; trying on{}", what, isSync ? ", commands are refused meanwhile" : "");
+        String what = "The metadata mirror in " + session.store().describe() + " has not accepted " + piece.key()
+                + " for " + settings.stallAfterMs() + " ms (" + piece.lastError() + ")";
+        LOG.warn("{}; still retrying{}", what, isSync ? ", and rejecting commands in the meantime" : "");
         if (isSync) {
             isStalled = true;
             FreshetException reason = new FreshetException(
-                    ErrorKind.UNAVAILABLE, what + "; no metadata can be changed until the store is back, retry later");
+                    ErrorKind.UNAVAILABLE,
+                    what + "; metadata cannot be changed until the object store is available again. Retry later");
             host.stalled(reason);
             ownership.unsaid(reason);
         }
@@ -277,8 +278,8 @@ public final class LogMirror implements CommitPath {
             } else {
                 ownership.unsaid(new FreshetException(
                         ErrorKind.UNAVAILABLE,
-                        "The metadata mirror in " + session.store().describe()
-                                + " does not say whether another node has taken it over: " + reason.getMessage(),
+                        "Cannot determine whether another node has taken over the metadata mirror in "
+                                + session.store().describe() + ": " + reason.getMessage(),
                         reason));
             }
             return;
@@ -309,7 +310,7 @@ public final class LogMirror implements CommitPath {
         inPiece = List.of();
         if (isStalled) {
             isStalled = false;
-            LOG.info("The metadata mirror has taken {}; commands are accepted again", piece.key());
+            LOG.info("Wrote {} to the metadata mirror; commands are accepted again", piece.key());
             host.resumed();
         }
         ownership.said(putAtNs);
@@ -329,7 +330,9 @@ public final class LogMirror implements CommitPath {
 
     /** Writes on behind the late piece: what it lacks of the refused one. */
     private void requeue(ObjectWrite piece, Header found) {
-        LOG.info("Piece {} of the metadata mirror is a late write of this directory's last process", piece.key());
+        LOG.info(
+                "Metadata mirror segment {} is a delayed write from the previous process that used this directory",
+                piece.key());
         shelf.add(found);
         durableEnd = found.endOffset();
         for (int i = inPiece.size() - 1; i >= 0; i--) {
@@ -346,9 +349,9 @@ public final class LogMirror implements CommitPath {
         return new FreshetException(
                 ErrorKind.FENCED,
                 "Another process has taken over the metadata of cluster " + session.clusterId() + " in "
-                        + session.store().describe() + ": " + key + " is its " + found.kind()
-                        + ". This node stops; what it has not answered by now did not happen. Run one node only, and"
-                        + " move this node's metadata directory away before it starts again");
+                        + session.store().describe() + ": it wrote " + key + " (" + found.kind()
+                        + "). This node is shutting down; requests that it has not acknowledged were not applied."
+                        + " Run only one node, and move this node's metadata directory aside before restarting it");
     }
 
     /** Puts the present state in the place of records that are not to be had any more. */

@@ -108,7 +108,7 @@ record MirrorObject(Header header, List<MirrorRecords> runs) {
         ByteBuffer in = ByteBuffer.wrap(bytes).position(88);
         long length = in.getLong();
         if (length != bytes.length - HEADER_BYTES) {
-            throw corrupt(name, "holds " + bytes.length + " bytes, but its header tells of " + (HEADER_BYTES + length));
+            throw corrupt(name, "has " + bytes.length + " bytes, but its header declares " + (HEADER_BYTES + length));
         }
         if (in.getInt() != crcOf(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES)) {
             throw corrupt(name, "fails the checksum of its records (byte " + HEADER_BYTES + " to the end)");
@@ -121,10 +121,10 @@ record MirrorObject(Header header, List<MirrorRecords> runs) {
                 runs.add(MirrorRecords.decode(in));
             }
         } catch (RuntimeException e) {
-            throw corrupt(name, "cannot be understood at byte " + in.position() + " (" + e + ")");
+            throw corrupt(name, "cannot be parsed at byte " + in.position() + " (" + e + ")");
         }
         if (in.hasRemaining()) {
-            throw corrupt(name, "has " + in.remaining() + " bytes behind its last record");
+            throw corrupt(name, "has " + in.remaining() + " trailing bytes after its last record");
         }
         return new MirrorObject(header, runs);
     }
@@ -132,7 +132,7 @@ record MirrorObject(Header header, List<MirrorRecords> runs) {
     /** Checks and reads the header alone. */
     static Header decodeHeader(String name, byte[] bytes) {
         if (bytes.length < HEADER_BYTES) {
-            throw corrupt(name, "holds " + bytes.length + " bytes, less than a header");
+            throw corrupt(name, "has " + bytes.length + " bytes, which is too small for a header");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes, 0, HEADER_BYTES);
         if (!Arrays.equals(MAGIC, 0, MAGIC.length, bytes, 0, MAGIC.length)) {
@@ -146,11 +146,11 @@ record MirrorObject(Header header, List<MirrorRecords> runs) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "Metadata mirror object " + name + " has format version " + version
-                            + ", but this program reads version " + VERSION + "; use a newer one");
+                            + ", but this version of Freshet supports version " + VERSION + "; upgrade Freshet");
         }
         int kind = in.getInt(12);
         if (kind < 1 || kind > Kind.values().length) {
-            throw corrupt(name, "is of the unknown kind " + kind);
+            throw corrupt(name, "has an unknown kind " + kind);
         }
         Header header = new Header(
                 Kind.values()[kind - 1],
@@ -161,7 +161,7 @@ record MirrorObject(Header header, List<MirrorRecords> runs) {
                 new Uuid(in.getLong(40), in.getLong(48)),
                 new SnapshotRef(in.getLong(64), new Uuid(in.getLong(72), in.getLong(80))));
         if (header.baseOffset < 0 || header.endOffset <= header.baseOffset) {
-            throw corrupt(name, "goes from offset " + header.baseOffset + " to " + header.endOffset);
+            throw corrupt(name, "has an invalid offset range " + header.baseOffset + " to " + header.endOffset);
         }
         return header;
     }
@@ -176,6 +176,6 @@ record MirrorObject(Header header, List<MirrorRecords> runs) {
         return new FreshetException(
                 ErrorKind.CORRUPT,
                 "Metadata mirror object " + name + " " + what
-                        + "; keep the bucket as it is, and start from the node's own directory if there is one");
+                        + "; do not modify the bucket, and start from the node's own metadata directory if it exists");
     }
 }

@@ -37,8 +37,7 @@ public final class MirrorReading {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
                     "Object " + MirrorKeys.CLUSTER + " in " + store.describe()
-                            + " does not name a cluster in a format that this program knows; use a newer one, or"
-                            + " restore the object");
+                            + " does not contain a cluster ID in a supported format; upgrade Freshet, or restore the object");
         }
         return Optional.of(text.substring(CLUSTER_MAGIC.length(), text.length() - 1));
     }
@@ -119,8 +118,9 @@ public final class MirrorReading {
         if (header.kind() != Kind.SNAPSHOT || header.endOffset() != wanted.endOffset()) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
-                    "Metadata mirror object " + key + " is a " + header.kind() + " that ends at " + header.endOffset()
-                            + ", not the snapshot that its name tells of; keep the bucket as it is");
+                    "Metadata mirror object " + key + " is a " + header.kind() + " that ends at offset "
+                            + header.endOffset()
+                            + ", not the snapshot that its name indicates; do not modify the bucket");
         }
     }
 
@@ -132,17 +132,19 @@ public final class MirrorReading {
         if (header.kind() == Kind.GAP) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
-                    "Metadata mirror object " + key + " stands for records that only a snapshot at "
-                            + header.endOffset() + " holds, which the newest piece does not name; keep the bucket as"
-                            + " it is");
+                    "Metadata mirror object " + key
+                            + " is a placeholder for records that exist only in a snapshot at offset "
+                            + header.endOffset()
+                            + ", but the latest mirror segment does not refer to that snapshot; do not modify the bucket");
         }
     }
 
     private static FreshetException hole(MirrorStore store, long from, long to) {
         return new FreshetException(
                 ErrorKind.CORRUPT,
-                "The metadata mirror in " + store.describe() + " lacks the records from offset " + from + " to " + to
-                        + "; an object was deleted by hand. Restore it, or start from the node's own directory");
+                "The metadata mirror in " + store.describe() + " is missing the records from offset " + from + " to "
+                        + to
+                        + "; an object was deleted manually. Restore it, or start from the node's own metadata directory");
     }
 
     private record Read(String key, CompletableFuture<byte[]> bytes) {}

@@ -66,9 +66,9 @@ public final class MirrorSession {
             throw new FreshetException(
                     ErrorKind.FENCED,
                     "The metadata directory ends at offset " + logEndOffset + ", but its mirror in " + store.describe()
-                            + " already goes to " + position.endOffset()
-                            + ": the directory is an old copy. Move it away and start again with metadata.mirror=sync"
-                            + " to restore it from the mirror");
+                            + " already extends to offset " + position.endOffset()
+                            + ": the directory is a stale copy. Move it aside and restart with metadata.mirror=sync to"
+                            + " restore it from the mirror");
         }
     }
 
@@ -86,10 +86,10 @@ public final class MirrorSession {
                     ErrorKind.FENCED,
                     "The metadata mirror in " + store.describe() + " ends with the record at offset " + last.offset()
                             + " of epoch " + last.epoch()
-                            + ", where the metadata directory has another one: the directory"
-                            + " was restored from a backup, and changed without the mirror since. To go on with what the"
-                            + " mirror has, move the directory away and start again with metadata.mirror=sync; to go on"
-                            + " with what the directory has, delete the objects below " + MirrorKeys.PREFIX
+                            + ", but the metadata directory has a different record at that offset: the directory was"
+                            + " restored from a backup and then modified without the mirror. To continue from the"
+                            + " mirror, move the directory aside and restart with metadata.mirror=sync; to continue"
+                            + " from the directory, delete the objects under " + MirrorKeys.PREFIX
                             + MirrorKeys.folder(clusterId));
         }
     }

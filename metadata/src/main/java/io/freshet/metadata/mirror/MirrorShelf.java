@@ -120,8 +120,8 @@ final class MirrorShelf {
         deletion.whenComplete((done, error) -> {
             if (error != null) {
                 LOG.warn(
-                        "Could not delete {} objects of the metadata mirror that a snapshot replaced; they cost space"
-                                + " only",
+                        "Failed to delete {} metadata mirror objects that were replaced by a snapshot; they are"
+                                + " harmless but use space",
                         count,
                         error);
             }

@@ -46,10 +46,10 @@ public final class MirrorStart {
             throw new FreshetException(
                     ErrorKind.FENCED,
                     "The metadata mirror of cluster " + clusterId + " in " + store.describe()
-                            + " was written last by a process of another directory than " + directory
-                            + ", from offset " + lastBase + " on: that one owns the cluster now. If it is gone, move "
-                            + directory + " away and start again with metadata.mirror=sync to restore it from the"
-                            + " mirror");
+                            + " was last written by a process with a directory other than " + directory
+                            + ", starting at offset " + lastBase
+                            + "; that process now owns the cluster. If it is no longer running, move " + directory
+                            + " aside and restart with metadata.mirror=sync to restore it from the mirror");
         }
         new Incarnations(writer, Optional.of(lastWriter)).save(directory);
         return new MirrorSession(store, clusterId, writer, known.map(Incarnations::current), position);
@@ -65,10 +65,10 @@ public final class MirrorStart {
         if (!owner.equals(Optional.of(clusterId))) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    store.describe() + " holds the metadata of cluster " + owner.orElse("(none)") + ", but directory "
-                            + directory + " belongs to cluster " + clusterId
-                            + ". Two clusters must not share a bucket without a prefix each: correct storage.uri or the"
-                            + " directory");
+                    store.describe() + " contains the metadata of cluster " + owner.orElse("(none)")
+                            + ", but directory " + directory + " belongs to cluster " + clusterId
+                            + ". Two clusters can share a bucket only with separate prefixes; correct storage.uri or"
+                            + " the directory");
         }
     }
 

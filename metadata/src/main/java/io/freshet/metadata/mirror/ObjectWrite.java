@@ -30,7 +30,7 @@ final class ObjectWrite {
     private final List<ByteBuffer> body;
     private final CompletableFuture<Header> found = new CompletableFuture<>();
     private int failures;
-    private volatile String lastError = "no answer yet";
+    private volatile String lastError = "no response yet";
 
     ObjectWrite(
             MirrorStore store,
@@ -110,7 +110,7 @@ final class ObjectWrite {
         if (error.kind() == ErrorKind.INTERNAL) {
             LOG.error("Writing {} failed unexpectedly", key, error);
         } else {
-            LOG.debug("Writing {} failed; trying again in {} ms", key, delayMs, error);
+            LOG.debug("Failed to write {}; retrying in {} ms", key, delayMs, error);
         }
         lastError = String.valueOf(error.getMessage());
         scheduler.schedule(delayMs, this::attempt);

@@ -42,15 +42,16 @@ final class RestoredDirectory {
         RestoredDirectory restored = new RestoredDirectory(directory);
         if (MetadataFormat.isFormatted(directory)) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "Directory " + directory + " is formatted; move it away to restore it");
+                    ErrorKind.INVALID,
+                    "Directory " + directory + " is already formatted; move it aside before restoring it");
         }
         boolean holdsLog = Files.exists(directory.resolve(LOG)) || Files.exists(directory.resolve(MANIFESTS));
         if (holdsLog && !Files.exists(restored.staging)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Directory " + directory + " holds a metadata log (" + LOG + ", " + MANIFESTS
-                            + ") but no meta.properties: it may be newer than the mirror. Put meta.properties back, or"
-                            + " move the log away to restore from the mirror");
+                    "Directory " + directory + " contains a metadata log (" + LOG + ", " + MANIFESTS
+                            + ") but no meta.properties, and the log may be newer than the mirror. Restore"
+                            + " meta.properties, or move the log aside to restore from the mirror");
         }
         try {
             delete(directory.resolve(LOG));
@@ -131,7 +132,7 @@ final class RestoredDirectory {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 "Cannot restore the metadata directory " + directory + ": " + e
-                        + "; check the disk and the directory's rights, then start again",
+                        + "; check the disk and the directory permissions, then restart",
                 e);
     }
 

@@ -129,8 +129,8 @@ public abstract sealed class OwnRecord implements ApiMessage
 
     private void check(short version) {
         if (version != 0) {
-            throw new UnsupportedVersionException("Metadata record kind " + apiKey + " has no version " + version
-                    + " here: it was written by a newer version; upgrade this node");
+            throw new UnsupportedVersionException("Metadata record kind " + apiKey + " has unsupported version "
+                    + version + ": it was written by a newer version; upgrade this node");
         }
     }
 }

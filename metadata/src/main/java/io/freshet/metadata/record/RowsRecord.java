@@ -60,7 +60,7 @@ public final class RowsRecord extends OwnRecord {
         try (OutputStream out = PACKING.wrapForOutput(packed, RecordBatch.CURRENT_MAGIC_VALUE)) {
             out.write(plain.array(), 0, plain.position());
         } catch (IOException e) {
-            throw new UncheckedIOException("Memory cannot fail", e);
+            throw new UncheckedIOException("Unexpected I/O error on an in-memory stream", e);
         }
         ByteBuffer bytes = packed.buffer().flip();
         RowsRecord same = new RowsRecord();
@@ -76,7 +76,7 @@ public final class RowsRecord extends OwnRecord {
                 ByteBuffer.wrap(packed), RecordBatch.CURRENT_MAGIC_VALUE, BufferSupplier.NO_CACHING)) {
             return ByteBuffer.wrap(in.readAllBytes());
         } catch (IOException | KafkaException e) {
-            throw new IllegalArgumentException(packed.length + " packed bytes of a snapshot's rows are damaged", e);
+            throw new IllegalArgumentException(packed.length + " bytes of packed snapshot rows are corrupt", e);
         }
     }
 
@@ -112,7 +112,8 @@ public final class RowsRecord extends OwnRecord {
             read.add(new Row(key, array(in)));
         }
         if (in.hasRemaining()) {
-            throw new IllegalArgumentException(in.remaining() + " bytes follow " + count + " rows of a snapshot");
+            throw new IllegalArgumentException(
+                    in.remaining() + " trailing bytes follow " + count + " rows of a snapshot");
         }
         return read;
     }
@@ -121,7 +122,7 @@ public final class RowsRecord extends OwnRecord {
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
             throw new IllegalArgumentException(
-                    "A row of a snapshot claims " + length + " bytes where " + in.remaining() + " are left");
+                    "A snapshot row declares " + length + " bytes, but " + in.remaining() + " remain");
         }
         byte[] bytes = new byte[length];
         in.get(bytes);

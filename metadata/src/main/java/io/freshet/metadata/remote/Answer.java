@@ -32,7 +32,7 @@ sealed interface Answer {
             case REFUSED -> new Refused(in.readShort(), in.readNullableString());
             case NOT_LEADING -> NotLeading.read(in);
             case UNKNOWN_COMMAND -> new UnknownCommand(in.readShort(), in.readString());
-            default -> throw in.damaged("has the unknown status " + status);
+            default -> throw in.damaged("has an unknown status " + status);
         };
         if (!(answer instanceof Done)) {
             in.requireEnd();

@@ -165,9 +165,9 @@ final class CommandCall<Q, A> {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 leader.leaderId().isPresent()
-                        ? "Metadata quorum's leader, node " + leader.leaderId().getAsInt()
-                                + ", has no known address; retry"
-                        : "The metadata quorum has no leader now; retry");
+                        ? "The metadata quorum leader, node "
+                                + leader.leaderId().getAsInt() + ", has no known address; retry"
+                        : "The metadata quorum currently has no leader; retry");
     }
 
     private void runHere(LeaderAndEpoch leader) {
@@ -191,8 +191,9 @@ final class CommandCall<Q, A> {
         if (command.remaining() > routing.limits().maxCommandBytes()) {
             result.completeExceptionally(new FreshetException(
                     ErrorKind.INVALID,
-                    "Metadata command " + type.name() + " has " + command.remaining() + " bytes, more than the "
-                            + routing.limits().maxCommandBytes() + " that a controller takes; split it"));
+                    "Metadata command " + type.name() + " has " + command.remaining()
+                            + " bytes, which exceeds the controller's limit of "
+                            + routing.limits().maxCommandBytes() + " bytes; split it"));
             return;
         }
         startDeadline();
@@ -228,7 +229,8 @@ final class CommandCall<Q, A> {
         } catch (FreshetException damaged) {
             failed(
                     leader,
-                    new FreshetException(ErrorKind.INDETERMINATE, damaged.getMessage() + "; read the state back"));
+                    new FreshetException(
+                            ErrorKind.INDETERMINATE, damaged.getMessage() + "; check whether the change was applied"));
         }
     }
 
@@ -239,7 +241,8 @@ final class CommandCall<Q, A> {
         }
         mayBeDone = true;
         lastError = new FreshetException(
-                ErrorKind.UNAVAILABLE, "it was done, but this node has not applied offset " + done.offset() + " yet");
+                ErrorKind.UNAVAILABLE,
+                "the command succeeded, but this node has not applied offset " + done.offset() + " yet");
         host.awaitOffset(done.offset()).whenComplete((reached, error) -> {
             if (error == null) {
                 result.complete(value);
@@ -253,8 +256,8 @@ final class CommandCall<Q, A> {
     private void notLeading(LeaderAndEpoch leader, Node from, Answer.NotLeading elsewhere) {
         FreshetException error = new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "Node " + from.id() + " does not lead the metadata quorum; it names "
-                        + elsewhere.leader().map(node -> "node " + node.id()).orElse("no leader"));
+                "Node " + from.id() + " is not the metadata quorum leader; the leader it reports is "
+                        + elsewhere.leader().map(node -> "node " + node.id()).orElse("unknown"));
         Optional<Node> named = news(leader, elsewhere).filter(node -> node.id() != from.id());
         if (named.isPresent() && pauses == 0) {
             pauses = 1;
@@ -340,14 +343,14 @@ final class CommandCall<Q, A> {
         FreshetException last = lastError;
         abandon(new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "Metadata command " + type.name() + " was not done within " + withinMs + " ms; retry. Last: "
-                        + (last == null ? "no answer" : last.getMessage())));
+                "Metadata command " + type.name() + " did not complete within " + withinMs + " ms; retry. Last error: "
+                        + (last == null ? "no response" : last.getMessage())));
     }
 
     private FreshetException unknown(FreshetException cause) {
         return new FreshetException(
                 ErrorKind.INDETERMINATE,
-                "Whether metadata command " + type.name() + " was done is not known here; read the state back. "
+                "The outcome of metadata command " + type.name() + " is unknown; check whether the change was applied. "
                         + cause.getMessage(),
                 cause);
     }

@@ -64,13 +64,13 @@ final class CommandCodec {
 
     /** The answer to a command of {@code type}, its result still in bytes if it was done. */
     static Answer answer(String name, ByteBuffer frame) {
-        Opened opened = opened("the answer to " + name, ANSWER_MAGIC, frame);
-        CommandReader body = new CommandReader("the answer to " + name, opened.version, opened.body);
+        Opened opened = opened("the response to " + name, ANSWER_MAGIC, frame);
+        CommandReader body = new CommandReader("the response to " + name, opened.version, opened.body);
         return Answer.read(opened.number, body);
     }
 
     static <A> A result(CommandType<?, A> type, Answer.Done done) {
-        return whole("the answer to " + type.name(), type.answer(), done.result());
+        return whole("the response to " + type.name(), type.answer(), done.result());
     }
 
     /**
@@ -118,11 +118,11 @@ final class CommandCodec {
                     + Integer.toHexString(magic));
         }
         if (bytes.getShort(4) != FORMAT_VERSION) {
-            throw invalid(what + " has format version " + bytes.getShort(4) + ", this node knows " + FORMAT_VERSION
-                    + "; upgrade the older of the two nodes");
+            throw invalid(what + " has format version " + bytes.getShort(4) + ", but this node supports version "
+                    + FORMAT_VERSION + "; upgrade the older of the two nodes");
         }
         if (bytes.getInt(LENGTH_AT) != bytes.remaining() - HEADER_BYTES) {
-            throw invalid(what + " announces a body of " + bytes.getInt(LENGTH_AT) + " bytes and has "
+            throw invalid(what + " declares a body of " + bytes.getInt(LENGTH_AT) + " bytes but has "
                     + (bytes.remaining() - HEADER_BYTES));
         }
         if (bytes.getInt(CRC_AT) != crcOf(bytes)) {
@@ -140,11 +140,11 @@ final class CommandCodec {
         } catch (FreshetException e) {
             throw e;
         } catch (RuntimeException e) {
-            throw new FreshetException(ErrorKind.INVALID, "The encoding of " + what + " is damaged: " + e, e);
+            throw new FreshetException(ErrorKind.INVALID, "The encoding of " + what + " is corrupt: " + e, e);
         }
     }
 
     private static FreshetException invalid(String message) {
-        return new FreshetException(ErrorKind.INVALID, "Not readable: " + message);
+        return new FreshetException(ErrorKind.INVALID, "Failed to decode: " + message);
     }
 }

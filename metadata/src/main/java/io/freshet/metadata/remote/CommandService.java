@@ -48,9 +48,9 @@ public final class CommandService {
             if (!received.clusterId().equals(host.clusterId())) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        "A command for cluster " + received.clusterId() + " came to node " + host.nodeId()
+                        "A command for cluster " + received.clusterId() + " was sent to node " + host.nodeId()
                                 + " of cluster " + host.clusterId()
-                                + "; correct controller.quorum.bootstrap.servers of its sender");
+                                + "; correct controller.quorum.bootstrap.servers on the sender");
             }
             LeaderAndEpoch leader = host.leader();
             if (!leader.isLeader(host.nodeId())) {
@@ -72,8 +72,8 @@ public final class CommandService {
         String name = type.map(known -> known.name() + ", number ").orElse("") + received.typeId();
         return new Answer.UnknownCommand(
                 type.map(CommandType::version).orElse((short) -1),
-                "Controller node " + host.nodeId() + " does not know version " + received.version()
-                        + " of metadata command " + name + ": it runs an older version; upgrade that node");
+                "Controller node " + host.nodeId() + " does not support version " + received.version()
+                        + " of metadata command " + name + " because it runs an older version; upgrade that node");
     }
 
     private <Q, A> CompletableFuture<ByteBuffer> run(CommandType<Q, A> type, Received received) {
@@ -87,7 +87,7 @@ public final class CommandService {
     private static Answer failure(Throwable error) {
         Answer answer = Answer.of(error);
         if (answer instanceof Answer.Failed failed && failed.kind() == ErrorKind.INTERNAL) {
-            LOG.error("A metadata command of another node failed unexpectedly", error);
+            LOG.error("A metadata command from another node failed unexpectedly", error);
         }
         return answer;
     }

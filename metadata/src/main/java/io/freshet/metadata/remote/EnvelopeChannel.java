@@ -88,7 +88,7 @@ public final class EnvelopeChannel implements CommandChannel {
                 startAnew(e);
             }
         }
-        failAll("this node is stopping");
+        failAll("this node is shutting down");
         closeClient();
         failArrivals();
     }
@@ -148,13 +148,13 @@ public final class EnvelopeChannel implements CommandChannel {
                 next != null && (next.answer().isDone() || next.deadlineMs() < nowMs);
                 next = byDeadline.peek()) {
             byDeadline.poll();
-            next.fail("no answer came in time");
+            next.fail("the request timed out");
         }
     }
 
     /** After bytes that are no answer, or a bug: nothing that is under way can be trusted any more. */
     private void startAnew(Exception fault) {
-        LOG.warn("The connections for metadata commands failed and are made anew", fault);
+        LOG.warn("The connections for metadata commands failed; reconnecting", fault);
         failAll("the connection failed: " + fault);
         closeClient();
         time.sleep(PAUSE_AFTER_FAULT_MS);
@@ -169,7 +169,7 @@ public final class EnvelopeChannel implements CommandChannel {
 
     private void failArrivals() {
         for (EnvelopeSending next = arrivals.poll(); next != null; next = arrivals.poll()) {
-            next.fail("this node is stopping");
+            next.fail("this node is shutting down");
         }
     }
 
@@ -177,14 +177,15 @@ public final class EnvelopeChannel implements CommandChannel {
         try {
             client.close();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("Closing the connections for metadata commands failed", e);
+            LOG.warn("Failed to close the connections for metadata commands", e);
         }
     }
 
     static FreshetException lost(Node to, String why) {
         return new FreshetException(
                 ErrorKind.INDETERMINATE,
-                "A metadata command was sent to " + name(to) + " and not answered: " + why + "; read the state back");
+                "A metadata command was sent to " + name(to) + ", but no response was received: " + why
+                        + "; check whether the change was applied");
     }
 
     static FreshetException notSent(Node to, String why) {

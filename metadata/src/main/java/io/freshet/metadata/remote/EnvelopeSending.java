@@ -62,7 +62,8 @@ final class EnvelopeSending implements Comparable<EnvelopeSending> {
 
     void onAnswer(ClientResponse response) {
         if (response.versionMismatch() != null) {
-            fail("it takes no commands: " + response.versionMismatch().getMessage());
+            fail("the node does not support metadata commands: "
+                    + response.versionMismatch().getMessage());
         } else if (response.wasDisconnected()) {
             fail("the connection was lost");
         } else if (response.responseBody() instanceof EnvelopeResponse envelope
@@ -71,7 +72,7 @@ final class EnvelopeSending implements Comparable<EnvelopeSending> {
             command = NOTHING;
             answer.complete(envelope.responseData());
         } else {
-            fail("it answered " + response.responseBody());
+            fail("the node responded with " + response.responseBody());
         }
     }
 

@@ -63,7 +63,7 @@ public final class RoutedController implements ClusterController, AutoCloseable 
         if (calls.size() >= routing.limits().maxWaiting()) {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.THROTTLED,
-                    calls.size() + " commands wait for the leader of the metadata quorum already; retry later"));
+                    calls.size() + " commands are already waiting for the metadata quorum leader; retry later"));
         }
         CommandCall<Q, A> call = new CommandCall<>(this, host, routing, type, question);
         calls.add(call);
@@ -91,6 +91,6 @@ public final class RoutedController implements ClusterController, AutoCloseable 
     }
 
     private static FreshetException stopping() {
-        return new FreshetException(ErrorKind.UNAVAILABLE, "This metadata node is stopping; use another one");
+        return new FreshetException(ErrorKind.UNAVAILABLE, "This metadata node is shutting down; use another node");
     }
 }

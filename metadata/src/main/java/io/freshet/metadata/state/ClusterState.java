@@ -90,7 +90,8 @@ public final class ClusterState {
     public Speculation speculate() {
         if (store.holdings() != null) {
             throw new FreshetException(
-                    ErrorKind.INTERNAL, "This node keeps a part of the state only and can decide nothing");
+                    ErrorKind.INTERNAL,
+                    "This node stores only part of the metadata state and cannot act as the controller");
         }
         return new Speculation(store.newView(), image, catalog);
     }
@@ -104,8 +105,8 @@ public final class ClusterState {
         OffsetAndEpoch applied = store.applied();
         if (applied.offset() >= 0 && !history.has(applied)) {
             LOG.warn(
-                    "The manifest store ends with the record at offset {} of epoch {}, which is not in this node's metadata"
-                            + " log (any more); it is built anew from snapshot and log",
+                    "The manifest store ends with the record at offset {} of epoch {}, which is not in this"
+                            + " node's metadata log; rebuilding the store from the snapshot and the log",
                     applied.offset(),
                     applied.epoch());
             store.clear();

@@ -51,7 +51,7 @@ final class FrozenTables implements AutoCloseable {
             tables.db().flush(all, tables.families());
         } catch (RocksDBException e) {
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Cannot flush the manifest store to the disk: " + e.getMessage(), e);
+                    ErrorKind.UNAVAILABLE, "Cannot flush the manifest store to disk: " + e.getMessage(), e);
         }
     }
 

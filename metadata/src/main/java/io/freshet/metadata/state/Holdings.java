@@ -45,7 +45,8 @@ public final class Holdings {
     /** Begins to collect what changes the stream's manifest; its pages are to be added. Not if it is kept. */
     public ManifestLoad begin(long streamId, long appliedOffset) {
         if (isKept(streamId)) {
-            throw new FreshetException(ErrorKind.INTERNAL, "The manifest of stream " + streamId + " is whole already");
+            throw new FreshetException(
+                    ErrorKind.INTERNAL, "The manifest of stream " + streamId + " is already complete");
         }
         return loads.computeIfAbsent(
                 streamId, id -> new ManifestLoad(id, Math.max(appliedOffset, store.appliedOffset())));
@@ -125,8 +126,8 @@ public final class Holdings {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 "The manifest of stream " + streamId
-                        + " is not on this node (yet), which keeps those of the streams that it leads; retry, or ask the"
-                        + " quorum's leader");
+                        + " is not loaded on this node, which stores only the manifests of streams that it leads;"
+                        + " retry, or query the quorum leader");
     }
 
     /** Before the records of a batch are applied. */

@@ -78,16 +78,17 @@ public final class ManifestLoad {
         if (hasAllPages || offset < sinceOffset || (!isLast && segments.isEmpty())) {
             throw new FreshetException(
                     ErrorKind.INTERNAL,
-                    "A page of the manifest of stream " + streamId + " from start offset " + nextStart + " at offset "
-                            + offset + " with " + segments.size() + " segments does not fit: complete " + hasAllPages
-                            + ", asked for at offset " + sinceOffset + " or later");
+                    "Unexpected manifest page of stream " + streamId + " with start offset " + nextStart + " at offset "
+                            + offset + " with " + segments.size() + " segments (manifest complete: " + hasAllPages
+                            + ", requested at offset " + sinceOffset + " or later)");
         }
         pages.put(nextStart, offset);
         for (StreamSegment segment : segments) {
             if (segment.streamId() != streamId || segment.startOffset() < nextStart) {
                 throw new FreshetException(
                         ErrorKind.INTERNAL,
-                        segment + " came with the manifest of stream " + streamId + " from start offset " + nextStart);
+                        "Unexpected segment " + segment + " in the manifest of stream " + streamId
+                                + " with start offset " + nextStart);
             }
             rows.put(segment.startOffset(), segment);
             nextStart = segment.startOffset() + 1;
@@ -111,7 +112,8 @@ public final class ManifestLoad {
     /** The manifest as of the last change that was told, which must not be before {@link #readableAt()}. */
     Collection<StreamSegment> finish() {
         if (!hasAllPages) {
-            throw new FreshetException(ErrorKind.INTERNAL, "The manifest of stream " + streamId + " is not whole yet");
+            throw new FreshetException(
+                    ErrorKind.INTERNAL, "The manifest of stream " + streamId + " is not complete yet");
         }
         for (Change change : changes) {
             if (change instanceof Inserted inserted) {

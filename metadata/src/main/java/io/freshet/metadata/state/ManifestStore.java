@@ -75,8 +75,8 @@ public final class ManifestStore implements AutoCloseable {
         } catch (RocksDBException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Cannot delete the manifest store in " + directory + ", which is not needed any more: "
-                            + e.getMessage() + "; check the directory's rights and that no other process has it open",
+                    "Cannot delete the obsolete manifest store in " + directory + ": " + e.getMessage()
+                            + "; check the directory permissions and that no other process has it open",
                     e);
         }
     }
@@ -95,10 +95,10 @@ public final class ManifestStore implements AutoCloseable {
                     ErrorKind.UNAVAILABLE,
                     isLocked(e)
                             ? "The metadata directory " + directory.getParent()
-                                    + " is in use by another process; stop that one first, or give this one a directory"
-                                    + " of its own"
+                                    + " is in use by another process; stop that process first, or configure a separate"
+                                    + " directory for this node"
                             : "Cannot open the manifest store in " + directory + ": " + e.getMessage()
-                                    + "; check the directory's rights and the disk",
+                                    + "; check the directory permissions and the disk",
                     e);
         }
     }
@@ -134,8 +134,7 @@ public final class ManifestStore implements AutoCloseable {
         if (!keeps(table)) {
             throw new FreshetException(
                     ErrorKind.INTERNAL,
-                    "This node follows the quorum without a vote and keeps no table " + table
-                            + ": who needs it must ask the quorum's leader");
+                    "This node is an observer and does not store table " + table + "; query the quorum leader instead");
         }
     }
 
@@ -237,9 +236,9 @@ public final class ManifestStore implements AutoCloseable {
         if (holdings == null) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The metadata snapshot in this directory was written by a broker without a vote, which leaves out what"
-                            + " a controller needs; stop this node, delete its metadata directory, format it anew: the"
-                            + " leader sends everything");
+                    "The metadata snapshot in this directory was written by an observer and omits data that"
+                            + " a controller needs. Stop this node, delete its metadata directory and reformat it; the"
+                            + " node will then fetch all metadata from the leader");
         }
     }
 

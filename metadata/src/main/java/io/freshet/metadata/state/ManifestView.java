@@ -169,7 +169,7 @@ public final class ManifestView {
             members.apply(changed);
         } else if (change instanceof RowsRecord) {
             throw new FreshetException(
-                    ErrorKind.CORRUPT, "Table rows stand in the metadata log; they belong into snapshots only");
+                    ErrorKind.CORRUPT, "Found table rows in the metadata log; they are allowed only in snapshots");
         }
     }
 

@@ -125,7 +125,8 @@ final class RocksTables implements AutoCloseable {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
                     "The manifest store failed: " + e.getMessage()
-                            + "; stop the node, delete the manifests directory, start it again: the log rebuilds it",
+                            + "; stop the node, delete the manifests directory and restart the node to rebuild the"
+                            + " store from the log",
                     e);
         } finally {
             exit();
@@ -156,7 +157,8 @@ final class RocksTables implements AutoCloseable {
     /** Holds {@link #close()} back until {@link #exit}; fails with UNAVAILABLE after it. */
     void enter() {
         if (!permits.tryAcquire()) {
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "The manifest store is closed; this node is stopping");
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "The manifest store is closed; this node is shutting down");
         }
     }
 

@@ -184,7 +184,7 @@ final class Rows {
         if (version != VERSION) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
-                    "A metadata row has version " + version + ", this program reads version " + VERSION
+                    "A metadata row has version " + version + ", but this node supports version " + VERSION
                             + ": it was written by a newer version; upgrade this node");
         }
         return in;

@@ -375,7 +375,7 @@ class BalancePlannerTest {
         assertThat(settings.isExcluded(3)).isTrue();
         assertThatThrownBy(() -> BalanceSettings.validate(Map.of("balance.exclude.brokers", "1,x")))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("broker ids");
+                .hasMessageContaining("broker IDs");
         assertThatThrownBy(() -> BalanceSettings.validate(Map.of("balance.tolerance", "7")))
                 .isInstanceOf(ConfigException.class);
         BalanceSettings.validate(Map.of("something.else", "7"));

@@ -57,11 +57,11 @@ class MirrorReadingTest {
     void refusesHolesAndGapsThatNoSnapshotCovers() {
         piece(Kind.RECORDS, 0, 2, SnapshotRef.NONE, 0, 1);
         piece(Kind.RECORDS, 3, 4, SnapshotRef.NONE, 3);
-        corrupt("lacks the records from offset 2 to 3");
+        corrupt("is missing the records from offset 2 to 3");
         piece(Kind.GAP, 2, 3, SnapshotRef.NONE);
-        corrupt("stands for records that only a snapshot at 3 holds");
+        corrupt("placeholder for records that exist only in a snapshot at offset 3");
         store.objects.remove(MirrorKeys.piece(CLUSTER, 0));
-        corrupt("lacks the records from offset 0 to 2");
+        corrupt("is missing the records from offset 0 to 2");
     }
 
     private void corrupt(String message) {

@@ -201,7 +201,7 @@ class CommandCodecTest {
                 BrokerCommandTypes.ID_RANGE);
         assertThatThrownBy(() -> readCommand(CommandCodec.encode(longer, (short) 0, CLUSTER, 5)))
                 .isInstanceOf(FreshetException.class)
-                .hasMessageContaining("1 bytes more than its version 0 knows");
+                .hasMessageContaining("1 more bytes than version 0 defines");
     }
 
     @Test

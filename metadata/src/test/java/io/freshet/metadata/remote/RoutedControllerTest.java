@@ -108,7 +108,7 @@ class RoutedControllerTest {
         time.advance(LIMITS.withinMs());
         assertThat(failure(call).kind()).isEqualTo(ErrorKind.UNAVAILABLE);
         assertThat(failure(call))
-                .hasMessageContaining("once was not done within 10000 ms")
+                .hasMessageContaining("once did not complete within 10000 ms")
                 .hasMessageContaining("refused");
     }
 
@@ -382,7 +382,7 @@ class RoutedControllerTest {
                 .answer(service(other, List.of()).answer(channel.only().command).join());
         assertThat(failure(call).kind()).isEqualTo(ErrorKind.INVALID);
         assertThat(failure(call))
-                .hasMessageContaining("Controller node 2 does not know")
+                .hasMessageContaining("Controller node 2 does not support")
                 .hasMessageContaining("upgrade");
         assertThat(ranHere).isEmpty();
     }

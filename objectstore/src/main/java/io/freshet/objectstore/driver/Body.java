@@ -97,7 +97,8 @@ public final class Body {
         } catch (NoSuchAlgorithmException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "This store takes no checksum but MD5, which this Java has not: use another store, or another Java",
+                    "This store accepts only MD5 checksums, which this Java runtime does not provide; use"
+                            + " another store or another Java runtime",
                     e);
         }
         for (ByteBuffer view : views) {

@@ -35,7 +35,8 @@ public interface StoreDriver extends AutoCloseable {
      */
     default CompletableFuture<Void> putPieces(String key, PieceSource source, String nonce) {
         return CompletableFuture.failedFuture(new FreshetException(
-                ErrorKind.INTERNAL, describe() + " takes no pieces; collect them and put the object whole"));
+                ErrorKind.INTERNAL,
+                describe() + " does not support chunked uploads; collect the chunks and put the whole object"));
     }
 
     /** Whether {@link #put} of so many bytes retries its own requests, so that the caller must not repeat it. */

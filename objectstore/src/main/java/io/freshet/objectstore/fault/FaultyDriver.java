@@ -68,7 +68,7 @@ public final class FaultyDriver implements StoreDriver {
         CompletableFuture<Void> begun =
                 part.hasRemaining() ? driver.read(key, position, part) : CompletableFuture.completedFuture(null);
         return begun.thenCompose(done -> CompletableFuture.failedFuture(
-                unavailable(Op.READ, key, "broke off after " + part.limit() + " bytes")));
+                unavailable(Op.READ, key, "was interrupted after " + part.limit() + " bytes")));
     }
 
     private void flipBit(ByteBuffer target) {
@@ -100,13 +100,13 @@ public final class FaultyDriver implements StoreDriver {
     private <T> CompletableFuture<T> apply(Effect effect, Op op, String key, Supplier<CompletableFuture<T>> request) {
         return switch (effect) {
             case NONE, BIT_FLIP -> request.get();
-            case LOST_REQUEST -> CompletableFuture.failedFuture(unavailable(op, key, "was lost on its way"));
+            case LOST_REQUEST -> CompletableFuture.failedFuture(unavailable(op, key, "was lost in transit"));
             case LOST_ANSWER, TRUNCATED ->
                 request.get()
-                        .thenCompose(done -> CompletableFuture.failedFuture(unavailable(op, key, "lost its answer")));
+                        .thenCompose(done -> CompletableFuture.failedFuture(unavailable(op, key, "lost its response")));
             case SLOW_DOWN ->
                 CompletableFuture.failedFuture(new FreshetException(
-                        ErrorKind.THROTTLED, "Injected: " + op + " of '" + key + "' was told to slow down; retry"));
+                        ErrorKind.THROTTLED, "Injected: " + op + " of '" + key + "' was throttled; retry"));
         };
     }
 

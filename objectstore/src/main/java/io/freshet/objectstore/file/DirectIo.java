@@ -49,7 +49,8 @@ final class DirectIo {
                     ? FileChannel.open(file, mode, ExtendedOpenOption.DIRECT)
                     : null;
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.debug("{} goes through the page cache", file, e); // any other fault comes again there
+            LOG.debug(
+                    "Cannot use direct I/O for {}; using the page cache", file, e); // any other fault comes again there
             return null;
         }
     }

@@ -127,7 +127,7 @@ public final class FileDriver implements StoreDriver {
 
     @Override
     public CompletableFuture<Author> authorOf(String key, String nonce) {
-        return run("looking up the author", key, () -> {
+        return run("writer lookup", key, () -> {
             Path path = files.pathOf(key);
             if (!Files.isRegularFile(path)) {
                 return Author.NO_OBJECT;
@@ -165,7 +165,8 @@ public final class FileDriver implements StoreDriver {
                 throw new FreshetException(
                         ErrorKind.CORRUPT,
                         "Object '" + key + "' in " + describe() + " has " + file.sizeBytes() + " bytes, but " + wanted
-                                + " at " + position + " were asked for; check what named that range");
+                                + " bytes at position " + position
+                                + " were requested; check the metadata that refers to this range");
             }
             at += count;
         }
@@ -228,10 +229,10 @@ public final class FileDriver implements StoreDriver {
         } catch (RejectedExecutionException e) {
             result.completeExceptionally(new FreshetException(
                     executor.isShutdown() ? ErrorKind.INVALID : ErrorKind.THROTTLED,
-                    "File store " + root + " refused the " + op + " of '" + key + "': "
+                    "File store " + root + " rejected the " + op + " of '" + key + "': "
                             + (executor.isShutdown()
                                     ? "it is closed"
-                                    : QUEUE_LENGTH + " calls wait already; retry later"),
+                                    : QUEUE_LENGTH + " requests are already queued; retry later"),
                     e));
         }
         return result;

@@ -49,13 +49,15 @@ final class FileErrors {
 
     private static String advice(ErrorKind kind, IOException error) {
         return switch (kind) {
-            case MISSING -> "reload what named it";
-            case DENIED -> "give this process the right to read and write there";
+            case MISSING -> "reload the metadata that refers to the object";
+            case DENIED -> "grant this process read and write permission on the directory";
             case THROTTLED -> "the disk or quota is full: free space or raise the quota, then retry";
-            case INVALID -> "a part of a key is at most 255 bytes, and no key may begin with another key and '/'";
+            case INVALID ->
+                "a path segment of a key must not exceed 255 bytes, and a key must not begin with"
+                        + " another key followed by '/'";
             default ->
                 reason(error).contains("too many open files")
-                        ? "raise the limit of open files (ulimit -n)"
+                        ? "raise the open file limit (ulimit -n)"
                         : "check the disk and the system log, then retry";
         };
     }

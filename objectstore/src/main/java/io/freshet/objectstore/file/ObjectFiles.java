@@ -162,7 +162,7 @@ final class ObjectFiles {
                 throw e;
             } catch (NoSuchFileException e) {
                 if (attempt == PLACE_ATTEMPTS) {
-                    throw new IOException("the directory of " + target + " vanished again and again", e);
+                    throw new IOException("the directory of " + target + " was repeatedly deleted during the write", e);
                 }
             }
         }
@@ -227,7 +227,7 @@ final class ObjectFiles {
     static Path parentOf(Path path) {
         Path parent = path.getParent();
         if (parent == null) {
-            throw new IllegalStateException("No parent of " + path);
+            throw new IllegalStateException(path + " has no parent directory");
         }
         return parent;
     }
@@ -240,7 +240,11 @@ final class ObjectFiles {
                 view.write(NONCE_ATTRIBUTE, StandardCharsets.US_ASCII.encode(nonce));
             }
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.debug("{} keeps no extended attributes; a lost answer there stays unsettled", file, e);
+            LOG.debug(
+                    "{} does not support extended attributes; the outcome of a write whose response is lost"
+                            + " cannot be determined",
+                    file,
+                    e);
         }
     }
 

@@ -133,7 +133,7 @@ final class OpenFiles implements AutoCloseable {
                 channel.close();
             } catch (IOException e) {
                 // Nothing was written through it, so nothing is lost.
-                org.slf4j.LoggerFactory.getLogger(OpenFiles.class).warn("Closing a file failed", e);
+                org.slf4j.LoggerFactory.getLogger(OpenFiles.class).warn("Failed to close a file", e);
             }
         }
     }

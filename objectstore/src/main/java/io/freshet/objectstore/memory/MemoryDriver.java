@@ -60,14 +60,17 @@ public final class MemoryDriver implements StoreDriver {
         Stored stored = objects.get(key);
         if (stored == null) {
             return CompletableFuture.failedFuture(new FreshetException(
-                    ErrorKind.MISSING, "There is no object '" + key + "' in " + describe() + "; reload what named it"));
+                    ErrorKind.MISSING,
+                    "Object '" + key + "' does not exist in " + describe()
+                            + "; reload the metadata that refers to the object"));
         }
         int length = target.remaining();
         if (position + length > stored.bytes.length) {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.CORRUPT,
                     "Object '" + key + "' in " + describe() + " has " + stored.bytes.length + " bytes, but " + length
-                            + " at " + position + " were asked for; check what named that range"));
+                            + " bytes at position " + position
+                            + " were requested; check the metadata that refers to this range"));
         }
         target.put(stored.bytes, (int) position, length);
         return CompletableFuture.completedFuture(null);

@@ -56,7 +56,7 @@ public final class RequestMeter {
         retries.computeIfAbsent(
                         op,
                         o -> Counter.builder("freshet.objectstore.retries")
-                                .description("Repeated requests to the object store")
+                                .description("Retried requests to the object store")
                                 .tag("op", o)
                                 .register(registry))
                 .increment();
@@ -86,7 +86,7 @@ public final class RequestMeter {
         return latencies.computeIfAbsent(
                 op,
                 o -> Timer.builder("freshet.objectstore.latency")
-                        .description("Time from a request to the object store to its answer")
+                        .description("Latency of requests to the object store")
                         .tag("op", o)
                         .register(registry));
     }

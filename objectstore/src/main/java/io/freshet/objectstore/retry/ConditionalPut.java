@@ -85,17 +85,17 @@ final class ConditionalPut {
 
     private FreshetException indeterminate(@Nullable Author author, @Nullable Throwable cause) {
         String found = author == null
-                ? "the object could not be looked at"
+                ? "the object could not be checked"
                 : switch (author) {
-                    case NO_OBJECT -> "there is no object yet, but a late write may still land";
-                    case UNSIGNED -> "the object bears no nonce: foreign, or the store drops metadata";
-                    default -> "the object bears nonce " + author;
+                    case NO_OBJECT -> "the object does not exist yet, but a delayed write may still create it";
+                    case UNSIGNED -> "the object has no nonce: another writer created it, or the store drops metadata";
+                    default -> "the object has nonce " + author;
                 };
         return new FreshetException(
                 ErrorKind.INDETERMINATE,
                 "Outcome of put-if-absent of '" + key + "' (" + body.sizeBytes() + " bytes, " + attempts
                         + " attempts) in " + driver.describe() + " is unknown: " + found
-                        + "; read the object back before going on",
+                        + "; read the object back before continuing",
                 cause);
     }
 }

@@ -37,8 +37,8 @@ final class FailedTries {
                 .collect(Collectors.joining(", "));
         return new FreshetException(
                 last.kind(),
-                last.getMessage() + " (gave up after " + count + " attempts"
-                        + (others.isEmpty() ? "" : "; others failed with " + others) + ")",
+                last.getMessage() + " (failed after " + count + " attempts"
+                        + (others.isEmpty() ? "" : "; other attempts failed with " + others) + ")",
                 last);
     }
 

@@ -24,8 +24,8 @@ public record RetryPolicy(int maxAttempts, long firstDelayMs, long maxDelayMs) {
         if (maxAttempts < 1 || firstDelayMs < 0 || maxDelayMs < firstDelayMs) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Retry policy of " + maxAttempts + " attempts, " + firstDelayMs + " to " + maxDelayMs
-                            + " ms makes no sense; give at least 1 attempt and ascending delays");
+                    "Invalid retry policy of " + maxAttempts + " attempts with a backoff of " + firstDelayMs + " to "
+                            + maxDelayMs + " ms; use at least 1 attempt and ascending delays");
         }
     }
 

@@ -56,7 +56,7 @@ final class BodyChecksums {
         if (!isMd5) {
             isMd5 = true;
             LOG.info(
-                    "{} refuses AWS's checksums, so that Content-MD5 protects what is written to it: {}",
+                    "{} rejects AWS checksums; using Content-MD5 to protect writes instead: {}",
                     settings.describe(),
                     FreshetException.unwrap(refusal).getMessage());
         }

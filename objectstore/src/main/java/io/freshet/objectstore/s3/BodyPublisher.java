@@ -48,7 +48,7 @@ final class BodyPublisher implements AsyncRequestBody {
         Sending nothing = new Sending(subscriber, List.of(), () -> {});
         nothing.cancel();
         subscriber.onSubscribe(nothing);
-        subscriber.onError(new IllegalStateException("This body of " + sizeBytes + " bytes was sent already"));
+        subscriber.onError(new IllegalStateException("This body of " + sizeBytes + " bytes was already sent"));
     }
 
     /**
@@ -73,8 +73,8 @@ final class BodyPublisher implements AsyncRequestBody {
         public void request(long count) {
             if (count <= 0) {
                 if (finished.compareAndSet(false, true)) {
-                    subscriber.onError(
-                            new IllegalArgumentException("Asked for " + count + " buffers; ask for 1 or more"));
+                    subscriber.onError(new IllegalArgumentException(
+                            "Requested " + count + " buffers; the count must be at least 1"));
                 }
                 return;
             }

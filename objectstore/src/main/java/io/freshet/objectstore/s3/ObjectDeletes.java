@@ -84,7 +84,7 @@ final class ObjectDeletes {
         if (!isOneByOne && outcome.failed().isEmpty()) {
             isOneByOne = true;
             LOG.info(
-                    "{} refuses to delete several objects in one request, so that each gets its own: {}",
+                    "{} rejects multi-object deletes; deleting each object with a separate request: {}",
                     settings.describe(),
                     FreshetException.unwrap(refusal).getMessage());
         }

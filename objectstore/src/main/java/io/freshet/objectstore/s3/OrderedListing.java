@@ -57,8 +57,8 @@ final class OrderedListing {
                                 new ListPage(objects, Boolean.TRUE.equals(answer.isTruncated())));
                     }
                     LOG.info(
-                            "{} does not list keys in their order, so that a listing takes a request for each thousand"
-                                    + " keys in a folder",
+                            "{} does not list keys in sorted order; each listing needs one request per thousand keys"
+                                    + " in a directory",
                             settings.describe());
                     isUnordered = true;
                     meter.countFurther("list");

@@ -94,8 +94,8 @@ record PartRequests(S3Driver driver, S3Settings settings, String key, String non
                 .handle((done, error) -> {
                     if (error != null) {
                         LOG.warn(
-                                "Upload {} of '{}' in {} could not be aborted; its parts stay until the bucket's"
-                                        + " lifecycle rule for incomplete uploads removes them",
+                                "Failed to abort upload {} of '{}' in {}; its parts remain until the bucket's lifecycle"
+                                        + " rule for incomplete uploads removes them",
                                 uploadId,
                                 key,
                                 settings.describe(),

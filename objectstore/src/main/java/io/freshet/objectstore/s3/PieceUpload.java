@@ -58,7 +58,7 @@ final class PieceUpload {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.INVALID,
                     "Object '" + requests.key() + "' is larger than " + (long) MAX_PARTS * PART_BYTES
-                            + " bytes; make smaller objects"));
+                            + " bytes; use smaller objects"));
         }
         sentBytes += part.sizeBytes();
         return requests.part(uploadId, parts.size() + 1, part)

@@ -48,13 +48,13 @@ final class RangeReader implements AsyncResponseTransformer<GetObjectResponse, V
         if (length != null && length < wantedBytes) {
             refusal = new FreshetException(
                     ErrorKind.CORRUPT,
-                    name + " holds only " + length + " of the " + wantedBytes + " bytes that were asked for"
-                            + "; check what named that range");
+                    name + " returned only " + length + " of the " + wantedBytes
+                            + " requested bytes; check the metadata that refers to this range");
         } else if (length != null && length > wantedBytes) {
             refusal = new FreshetException(
                     ErrorKind.INVALID,
-                    name + " was answered with " + length + " instead of " + wantedBytes
-                            + " bytes; use a store that honours the Range header");
+                    name + " returned " + length + " bytes instead of " + wantedBytes
+                            + "; use a store that supports the Range header");
         }
     }
 
@@ -87,7 +87,7 @@ final class RangeReader implements AsyncResponseTransformer<GetObjectResponse, V
             if (s != null) {
                 s.cancel();
             }
-            result.completeExceptionally(brokenOff("does not fit the " + wantedBytes + " bytes that were asked for"));
+            result.completeExceptionally(brokenOff("does not match the " + wantedBytes + " requested bytes"));
         }
     }
 
@@ -119,6 +119,6 @@ final class RangeReader implements AsyncResponseTransformer<GetObjectResponse, V
     }
 
     private FreshetException brokenOff(String what) {
-        return new FreshetException(ErrorKind.UNAVAILABLE, "The answer to " + name + " " + what + "; retry");
+        return new FreshetException(ErrorKind.UNAVAILABLE, "The response to " + name + " " + what + "; retry");
     }
 }

@@ -61,7 +61,8 @@ final class S3Connection implements AutoCloseable {
             stop(eventLoops);
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Cannot open " + settings.describe() + ": " + e.getMessage() + "; give region=… in the store's URI",
+                    "Cannot open " + settings.describe() + ": " + e.getMessage()
+                            + "; set region=… in the object store URI",
                     e);
         }
     }

@@ -129,8 +129,8 @@ public final class S3Driver implements StoreDriver {
         if (body.sizeBytes() > MAX_SINGLE_PUT_BYTES) {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.INVALID,
-                    "Put-if-absent of '" + key + "' with " + body.sizeBytes() + " bytes is above S3's limit of "
-                            + MAX_SINGLE_PUT_BYTES + " for a single request; use put or smaller objects"));
+                    "Put-if-absent of '" + key + "' with " + body.sizeBytes() + " bytes exceeds the S3 limit of "
+                            + MAX_SINGLE_PUT_BYTES + " bytes for a single request; use put or smaller objects"));
         }
         return checksums
                 .send(

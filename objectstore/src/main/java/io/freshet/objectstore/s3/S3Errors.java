@@ -156,25 +156,25 @@ final class S3Errors {
 
     private static String advice(ErrorKind kind, Throwable cause) {
         if (isClockWrong(cause)) {
-            return "set this machine's clock";
+            return "correct this machine's clock";
         }
         UnknownHostException unknown = find(cause, UnknownHostException.class);
         if (unknown != null) {
-            return "no server has this host name (" + unknown.getMessage()
-                    + "): check the endpoint in the store's URI, and"
-                    + " add pathStyle=true if the server does not take the bucket as part of its host name";
+            return "the host name cannot be resolved (" + unknown.getMessage()
+                    + "): check the endpoint in the object store URI, and add pathStyle=true if the server"
+                    + " does not accept the bucket as part of the host name";
         }
         if (cause instanceof SdkServiceException answer && answer.statusCode() == 501) {
-            return "the store lacks what this request needs: use a newer version of it, or another store";
+            return "the store does not support this request: upgrade it or use another store";
         }
         return switch (kind) {
             case DENIED ->
                 "check the credentials (AWS_ACCESS_KEY_ID, profile or role), the bucket's policy and this machine's clock";
-            case MISSING -> "check that the bucket exists and reload what named the object";
-            case INVALID -> "check endpoint, region and pathStyle in the store's URI";
-            case THROTTLED -> "the store asks to slow down: retry later";
-            case UNAVAILABLE -> "retry; if it lasts, check the endpoint and the network";
-            case CORRUPT -> "the object ends before the range asked for: check what named that range";
+            case MISSING -> "check that the bucket exists and reload the metadata that refers to the object";
+            case INVALID -> "check endpoint, region and pathStyle in the object store URI";
+            case THROTTLED -> "the store is throttling requests: retry later";
+            case UNAVAILABLE -> "retry; if the error persists, check the endpoint and the network";
+            case CORRUPT -> "the object ends before the requested range: check the metadata that refers to this range";
             default -> "report this as a bug";
         };
     }

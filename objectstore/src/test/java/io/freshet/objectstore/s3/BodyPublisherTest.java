@@ -64,7 +64,7 @@ class BodyPublisherTest {
         Asking second = new Asking();
         publisher.subscribe(second);
         assertThat(second.receivedBytes).isZero();
-        assertThat(second.events).containsExactly("This body of 1000000 bytes was sent already");
+        assertThat(second.events).containsExactly("This body of 1000000 bytes was already sent");
         assertThat(publisher.contentLength()).contains(1_000_000L);
     }
 }

@@ -16,7 +16,7 @@ class S3ErrorsTest {
     void aWrongClockIsRetriedAndNamed() {
         FreshetException error = of(403, "RequestTimeTooSkewed");
         assertThat(error.kind()).isEqualTo(ErrorKind.UNAVAILABLE);
-        assertThat(error).hasMessageContaining("set this machine's clock");
+        assertThat(error).hasMessageContaining("correct this machine's clock");
     }
 
     @Test

@@ -151,11 +151,12 @@ final class FrameReader {
             return false;
         }
         if (length <= 0 || length > maxFrameBytes) {
-            throw new InvalidRequestException("Request of " + length + " bytes; allowed are 1 to " + maxFrameBytes
-                    + " (socket.request.max.bytes; sasl.server.max.receive.size before a login)"
-                    + (length >>> 16 == TLS_HANDSHAKE
-                            ? "; it looks like TLS, which this listener does not speak"
-                            : ""));
+            throw new InvalidRequestException(
+                    "Invalid request size of " + length + " bytes; it must be between 1 and " + maxFrameBytes
+                            + " (socket.request.max.bytes, or sasl.server.max.receive.size before authentication)"
+                            + (length >>> 16 == TLS_HANDSHAKE
+                                    ? "; this looks like a TLS handshake, but the listener does not use TLS"
+                                    : ""));
         }
         return true;
     }

@@ -75,7 +75,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         if (login != null) {
             loginCheck = executeLater(parts.config().limits().handshakeTimeoutMs(), () -> {
                 if (!closed && !login.isDone()) {
-                    refuse("login", "it did not log in in time");
+                    refuse("login", "the client did not authenticate in time");
                 }
             });
         }
@@ -121,7 +121,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException) {
-            LOG.debug("Connection {} broke", id, cause);
+            LOG.debug("Connection {} failed", id, cause);
             parts.metrics().error("broken");
             close();
         } else {
@@ -146,8 +146,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             if (!closed && received >= 0 && received < enoughBytes) {
                 refuse(
                         "stalled",
-                        "it sent " + received + " of " + grant.bytes() + " bytes of a request and too little lately,"
-                                + " while other requests wait for memory");
+                        "the client sent " + received + " of " + grant.bytes()
+                                + " bytes of a request and is sending too slowly while other requests are waiting for memory");
             }
         });
     }
@@ -191,7 +191,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         execute(() -> order.unsettled());
         effect.whenComplete((done, failure) -> {
             if (failure != null) {
-                disconnect(request.header().apiKey() + " without an answer failed: " + failure);
+                disconnect("a " + request.header().apiKey() + " request that expects no response failed: " + failure);
             }
             execute(() -> {
                 order.settled();
@@ -303,7 +303,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             request.handledNanos = parts.clock().nanoTime();
         } catch (RuntimeException | Error e) {
             // An Error too: a request that nobody answers would hold its frame for ever.
-            LOG.error("The handler of {} from {} failed", request.header(), id, e);
+            LOG.error("Error while handling request {} from {}", request.header(), id, e);
             parts.metrics().error("handler");
             request.fail(e);
         }
@@ -328,7 +328,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                     ? List.of()
                     : ResponseBytes.of(request.context().buildResponseSend(response), channel.alloc());
         } catch (IOException | RuntimeException | Error e) {
-            LOG.error("The response to {} of {} cannot be written", request.header(), id, e);
+            LOG.error("Failed to write the response to {} from {}", request.header(), id, e);
             request.releaseRecords();
             refuse("internal", "a response could not be written: " + e);
             return;
@@ -440,7 +440,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         long silentMs = TimeUnit.NANOSECONDS.toMillis(parts.clock().nanoTime() - lastActivityNanos);
         long idleMs = parts.config().limits().idleMs();
         if (silentMs >= idleMs) {
-            LOG.debug("Closing connection {}: silent for {} ms (connections.max.idle.ms)", id, silentMs);
+            LOG.debug("Closing connection {}: idle for {} ms (connections.max.idle.ms)", id, silentMs);
             parts.metrics().error("idle");
             close();
         } else {

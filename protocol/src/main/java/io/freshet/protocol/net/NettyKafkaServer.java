@@ -199,7 +199,10 @@ public final class NettyKafkaServer implements KafkaServer {
             }
         }
         if (!connections.newCloseFuture().awaitUninterruptibly(timeoutMs)) {
-            LOG.info("Closing {} connections whose requests did not end within {} ms", connections.size(), timeoutMs);
+            LOG.info(
+                    "Closing {} connections whose requests did not complete within {} ms",
+                    connections.size(),
+                    timeoutMs);
         }
         connections.close().awaitUninterruptibly(timeoutMs);
         stallChecks.cancel();
@@ -254,7 +257,10 @@ public final class NettyKafkaServer implements KafkaServer {
             OptionalLong waitNs = parts.rates()
                     .admit(listener.name(), client.getAddress(), parts.clock().nanoTime());
             if (waitNs.isEmpty()) {
-                refuse(channel, "connection_rate", "max.connection.creation.rate or its connection_creation_rate");
+                refuse(
+                        channel,
+                        "connection_rate",
+                        "max.connection.creation.rate or the connection_creation_rate quota");
                 return;
             }
             if (!parts.counts().tryOpen(listener.name(), client.getAddress())) {
@@ -282,7 +288,9 @@ public final class NettyKafkaServer implements KafkaServer {
 
         private void refuse(Channel channel, String error, String limit) {
             parts.metrics().error(error);
-            parts.log().warn("Refusing a connection of " + channel.remoteAddress() + ": " + limit + " is reached");
+            parts.log()
+                    .warn("Rejected connection from " + channel.remoteAddress() + ": reached the limit set by "
+                            + limit);
             channel.close();
         }
 

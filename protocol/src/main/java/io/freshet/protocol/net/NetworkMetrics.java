@@ -50,30 +50,31 @@ final class NetworkMetrics {
                     outcome,
                     Counter.builder("freshet.network.logins")
                             .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
-                            .description("Logins by SASL")
+                            .description("SASL authentication attempts")
                             .register(meters));
         }
         this.bytesIn = Counter.builder("freshet.network.bytes.in")
                 .baseUnit("bytes")
-                .description("Request bytes received, with length prefixes")
+                .description("Request bytes received, including length prefixes")
                 .register(meters);
         this.bytesOut = Counter.builder("freshet.network.bytes.out")
                 .baseUnit("bytes")
                 .description("Response bytes written")
                 .register(meters);
         this.produces = histogram(
-                "freshet.network.produce", "Produce requests, from the complete frame to the written response");
+                "freshet.network.produce",
+                "Produce request latency, from receiving the complete request to writing the response");
         this.loopDelays =
-                histogram("freshet.network.loop.delay", "How late the event loops come to tasks that are due");
+                histogram("freshet.network.loop.delay", "Delay of the event loops in running scheduled tasks");
         Gauge.builder("freshet.network.connections", connections, ConnectionCounts::open)
                 .description("Open connections")
                 .register(meters);
         Gauge.builder("freshet.network.request.memory", memory, RequestMemory::usedBytes)
                 .baseUnit("bytes")
-                .description("Bytes of requests being read or not answered yet")
+                .description("Bytes of requests that are being read or awaiting a response")
                 .register(meters);
         Gauge.builder("freshet.network.request.memory.waiting", memory, RequestMemory::waitingCount)
-                .description("Connections that wait for request memory")
+                .description("Connections waiting for request memory")
                 .register(meters);
     }
 
@@ -88,7 +89,7 @@ final class NetworkMetrics {
     void measureIdleness(LoopIdleness idleness) {
         Gauge.builder("freshet.network.loop.idle", idleness, LoopIdleness::share)
                 .strongReference(true)
-                .description("Share of time, 0 to 1, in which the event loops used no CPU")
+                .description("Fraction of time, from 0 to 1, in which the event loops were idle")
                 .register(meters);
     }
 
@@ -150,7 +151,7 @@ final class NetworkMetrics {
                 api,
                 key -> Timer.builder("freshet.network.requests")
                         .tag("api", key.name)
-                        .description("From the complete frame to the written response")
+                        .description("Request latency, from receiving the complete request to writing the response")
                         .register(meters));
     }
 
@@ -168,7 +169,7 @@ final class NetworkMetrics {
                         reason,
                         key -> Counter.builder("freshet.network.errors")
                                 .tag("reason", key)
-                                .description("Refused or broken connections and failed requests")
+                                .description("Rejected or failed connections and failed requests")
                                 .register(meters))
                 .increment();
     }

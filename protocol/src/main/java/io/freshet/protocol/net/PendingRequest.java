@@ -97,7 +97,7 @@ final class PendingRequest implements KafkaRequest {
         if (errorResponse != null) {
             connection.answer(this, errorResponse);
         } else {
-            connection.end(this, "a handler failed and the request has no error answer");
+            connection.end(this, "a handler failed and the request has no error response");
         }
         return true;
     }
@@ -184,8 +184,8 @@ final class PendingRequest implements KafkaRequest {
     }
 
     private IllegalStateException answeredTwice() {
-        return new IllegalStateException("Request " + context.header + " of " + context.connectionId
-                + " was answered twice; a handler must answer each request once");
+        return new IllegalStateException("Request " + context.header + " from " + context.connectionId
+                + " was completed twice; a handler must respond to each request exactly once");
     }
 
     @Override

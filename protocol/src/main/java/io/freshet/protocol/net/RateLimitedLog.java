@@ -33,6 +33,6 @@ final class RateLimitedLog {
             missed = leftOut;
             leftOut = 0;
         }
-        log.warn("{}{}", message, missed == 0 ? "" : " (" + missed + " similar lines left out)");
+        log.warn("{}{}", message, missed == 0 ? "" : " (" + missed + " similar messages suppressed)");
     }
 }

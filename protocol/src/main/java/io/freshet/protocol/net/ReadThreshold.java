@@ -63,7 +63,7 @@ final class ReadThreshold extends ChannelInboundHandlerAdapter {
                 channel.config().setOption(LOW_WATER_MARK, bytes);
                 thresholdBytes = bytes;
             } catch (ChannelException e) {
-                LOG.debug("{} is read as its bytes come", channel, e);
+                LOG.debug("Failed to set the receive low-water mark on {}; reading bytes as they arrive", channel, e);
             }
         }
     }

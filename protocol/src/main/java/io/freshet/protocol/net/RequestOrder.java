@@ -28,7 +28,8 @@ final class RequestOrder {
     /** Takes the request that was read last; {@link #begin} hands it out when its turn has come. */
     void add(PendingRequest request) {
         if (next != null) {
-            throw new IllegalStateException(next.header() + " has not begun yet; read no further request before");
+            throw new IllegalStateException(
+                    next.header() + " has not started yet; no further request may be read until it has");
         }
         next = request;
     }

@@ -79,7 +79,7 @@ final class RequestParser {
         RequestHeader header = RequestHeader.parse(bytes);
         if (header.apiKey() != ApiKeys.API_VERSIONS && !apis.isEnabled(header.apiKey(), header.apiVersion())) {
             throw new InvalidRequestException(
-                    "Api " + header.apiKey() + " version " + header.apiVersion() + " is not served");
+                    "API " + header.apiKey() + " version " + header.apiVersion() + " is not supported");
         }
         if (clientId == null) {
             clientId = header.clientId();
@@ -98,7 +98,7 @@ final class RequestParser {
     private RequestContext context(RequestHeader header) {
         KafkaPrincipal sender = principal;
         if (sender == null) {
-            throw new IllegalStateException("A request came before it was known from whom");
+            throw new IllegalStateException("Received a request before the client's principal was known");
         }
         return new RequestContext(
                 header,

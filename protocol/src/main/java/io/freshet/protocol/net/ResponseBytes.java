@@ -101,7 +101,8 @@ final class ResponseBytes implements TransferableChannel {
 
     @Override
     public long transferFrom(FileChannel file, long position, long count) throws IOException {
-        throw new IOException("Responses carry memory, not files; give records as SlicedRecords or MemoryRecords");
+        throw new IOException(
+                "File transfers are not supported in responses; pass records as SlicedRecords or MemoryRecords");
     }
 
     @Override

@@ -71,10 +71,13 @@ final class SaslLogin {
         }
         Identity known = identity;
         if (known == null) {
-            return api == ApiKeys.API_VERSIONS ? null : "it sent " + api + " before it logged in";
+            return api == ApiKeys.API_VERSIONS ? null : "the client sent " + api + " before authenticating";
         }
         boolean isOver = known.lifetimeMs() > 0 && parts.clock().nanoTime() - endNanos > 0;
-        return isOver ? "its login has ended (connections.max.reauth.ms, or its token) and was not renewed" : null;
+        return isOver
+                ? "the client's session expired (connections.max.reauth.ms or token expiry) without"
+                        + " re-authentication"
+                : null;
     }
 
     /** Takes a request that is part of a login, or may not be served now; false if it is for somebody else. */
@@ -92,7 +95,7 @@ final class SaslLogin {
             return true;
         }
         if (identity == null && exchange != null && request.body() instanceof ApiVersionsRequest asked) {
-            String why = "ApiVersions comes before SaslHandshake, not in the midst of a login";
+            String why = "ApiVersions must be sent before SaslHandshake, not during authentication";
             fail(request, connection, asked.getErrorResponse(0, new IllegalSaslStateException(why)), why);
             return true;
         }
@@ -115,7 +118,8 @@ final class SaslLogin {
                     request,
                     connection,
                     new SaslHandshakeResponse(answer.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code())),
-                    "it asks for another SASL mechanism than " + mechanisms.names());
+                    "the client requested a SASL mechanism that is not one of the enabled mechanisms "
+                            + mechanisms.names());
             return;
         }
         boolean mayRenew = identity == null || wanted.equals(mechanism);
@@ -124,7 +128,10 @@ final class SaslLogin {
             return () -> {
                 close();
                 exchange = begun;
-                refusal = mayRenew ? "" : "SASL mechanism '" + wanted + "' cannot renew a login by '" + mechanism + "'";
+                refusal = mayRenew
+                        ? ""
+                        : "SASL mechanism '" + wanted
+                                + "' cannot re-authenticate a session that was authenticated with '" + mechanism + "'";
                 mechanism = mayRenew ? wanted : mechanism;
                 parser.expectTokens(request.header().apiVersion() == 0);
                 request.respond(new SaslHandshakeResponse(answer));
@@ -181,7 +188,7 @@ final class SaslLogin {
                 String cause = e.getCause() == null ? "" : ": " + e.getCause().getMessage();
                 effect = () -> fail(request, connection, refused(why), why + cause);
             } catch (RuntimeException | Error e) {
-                effect = () -> request.disconnect("a login failed by a fault of this server: " + e);
+                effect = () -> request.disconnect("authentication failed due to an internal server error: " + e);
             }
             Runnable known = effect;
             connection.execute(() -> {
@@ -192,7 +199,7 @@ final class SaslLogin {
         try {
             parts.handshakes().execute(task);
         } catch (RejectedExecutionException e) {
-            request.disconnect("too many clients log in at once");
+            request.disconnect("too many clients are authenticating concurrently");
         }
     }
 
@@ -208,8 +215,8 @@ final class SaslLogin {
         parts.metrics().error("login");
         parts.metrics().login(identity == null ? LoginOutcome.REFUSED : LoginOutcome.RENEWAL_REFUSED);
         parts.log()
-                .warn("Login from " + request.clientAddress() + " on listener " + request.listenerName() + " refused: "
-                        + why);
+                .warn("Failed authentication with " + request.clientAddress() + " on listener " + request.listenerName()
+                        + ": " + why);
         long delayMs = parts.failedLogins()
                 .delayMs(
                         request.clientAddress(),
@@ -217,7 +224,8 @@ final class SaslLogin {
                         parts.clock().nanoTime());
         connection.executeLater(delayMs, () -> {
             if (request.context() instanceof TokenContext) {
-                request.disconnect("a login without room for an error failed");
+                request.disconnect(
+                        "authentication failed, and the client's SASL handshake version does not support error responses");
             } else {
                 connection.drain();
                 request.respond(response);

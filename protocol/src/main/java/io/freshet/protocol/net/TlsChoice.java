@@ -66,7 +66,9 @@ final class TlsChoice extends ByteToMessageDecoder {
             begin = () -> handOver(ctx, offersTls13);
             queue.add(begin);
         } else if (received.readableBytes() > MAX_WAITING_BYTES) {
-            fail(ctx, new SSLException("the client does not wait for the answer to its hello"));
+            fail(
+                    ctx,
+                    new SSLException("the client sent too much data before receiving the response to its ClientHello"));
         }
     }
 

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLException;
  * is no connection. Confined to one event loop.
  */
 final class TlsIdentity extends ChannelInboundHandlerAdapter {
-    static final String TOO_LATE = "the client did not end its handshake in time";
+    static final String TOO_LATE = "the client did not complete the handshake in time";
 
     private final ServerParts parts;
     private final ListenerSecurity security;
@@ -60,14 +60,14 @@ final class TlsIdentity extends ChannelInboundHandlerAdapter {
         if (!(cause instanceof ClosedChannelException)) {
             Peer client = peer.get();
             parts.log()
-                    .warn("No TLS with " + client.address() + " on listener " + client.listenerName() + ": "
-                            + explain(cause));
+                    .warn("TLS handshake with " + client.address() + " on listener " + client.listenerName()
+                            + " failed: " + explain(cause));
         }
     }
 
     private static String explain(Throwable cause) {
         if (cause instanceof NotSslRecordException) {
-            return "the client speaks without TLS; it needs security.protocol=SSL or SASL_SSL";
+            return "the client is not using TLS; it needs security.protocol=SSL or SASL_SSL";
         }
         if (cause instanceof SslHandshakeTimeoutException) {
             return TOO_LATE;
@@ -75,11 +75,11 @@ final class TlsIdentity extends ChannelInboundHandlerAdapter {
         String message = String.valueOf(cause.getMessage());
         String alert = message.toLowerCase(Locale.ROOT); // BoringSSL writes capitals
         if (alert.contains("certificate_unknown") || alert.contains("unknown_ca") || alert.contains("bad_cert")) {
-            return message
-                    + "; the client does not trust this server's certificate, or connects by a name that is not in it";
+            return message + "; the client does not trust this server's certificate, or uses a host name that is not"
+                    + " in the certificate";
         }
         if (message.contains("Empty client certificate chain")) {
-            return "the client showed no certificate, and ssl.client.auth requires one";
+            return "the client presented no certificate, but ssl.client.auth requires one";
         }
         return message;
     }

@@ -98,8 +98,8 @@ final class BlockArena {
                 maxSlabs = slabs.size();
             }
             LOG.warn(
-                    "The block cache stays at {} bytes, because the process has no direct memory left: raise"
-                            + " -XX:MaxDirectMemorySize or lower cache.block.bytes",
+                    "The block cache cannot grow beyond {} bytes because the process is out of direct"
+                            + " memory; raise -XX:MaxDirectMemorySize or lower cache.block.bytes",
                     reservedBytes());
             endGrowing(null);
         }
@@ -225,8 +225,8 @@ final class BlockArena {
                 if (--references[i] == 0) {
                     freed++;
                 } else if (references[i] < 0) {
-                    throw new IllegalStateException("Page " + i + " released too often, "
-                            + Arrays.stream(references).sum() + " references in all");
+                    throw new IllegalStateException("Page " + i + " was released too often; "
+                            + Arrays.stream(references).sum() + " references in total");
                 }
             }
             return freed;

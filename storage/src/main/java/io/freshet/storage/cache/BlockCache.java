@@ -231,7 +231,7 @@ public final class BlockCache implements AutoCloseable {
     }
 
     private static FreshetException closed() {
-        return new FreshetException(ErrorKind.UNAVAILABLE, "The block cache is closed; the broker is stopping");
+        return new FreshetException(ErrorKind.UNAVAILABLE, "The block cache is closed; the broker is shutting down");
     }
 
     /** Drops everything; blocks that are being read stay until released. Later calls fail with UNAVAILABLE. */

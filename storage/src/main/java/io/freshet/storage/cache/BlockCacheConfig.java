@@ -21,9 +21,9 @@ public record BlockCacheConfig(long capacityBytes, long readAheadBytes, long inF
                 || maxLoadBytes <= 0) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Block cache of " + capacityBytes + " bytes with " + readAheadBytes + " for read-ahead, "
-                            + inFlightBytes + " in flight and loads of " + maxLoadBytes
-                            + " is impossible; give read-ahead at most half of the capacity");
+                    "Invalid block cache settings: capacity of " + capacityBytes + " bytes, read-ahead of "
+                            + readAheadBytes + " bytes, " + inFlightBytes + " bytes in flight, loads of " + maxLoadBytes
+                            + " bytes; read-ahead must not exceed half of the capacity");
         }
     }
 

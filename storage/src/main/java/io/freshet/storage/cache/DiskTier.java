@@ -233,8 +233,8 @@ public final class DiskTier implements AutoCloseable {
             usedBytes = 0;
         }
         LOG.warn(
-                "The disk cache {} is switched off until the next start, because {} it failed; reads go to the object"
-                        + " store. Check the disk's health and room",
+                "The disk cache {} is disabled until the next restart because {} it failed; reads go to"
+                        + " the object store. Check the disk's health and free space",
                 file.description(),
                 doing,
                 cause);

@@ -106,7 +106,7 @@ public final class IndexCache {
             long sizeBytes = stat.orElseThrow(() -> new FreshetException(
                             ErrorKind.MISSING,
                             "Object " + objectId + " (" + key + ") does not exist in " + store.describe()
-                                    + "; reload the manifest that names it"))
+                                    + "; reload the manifest that refers to it"))
                     .sizeBytes();
             return readTail(objectId, key, sizeBytes);
         });

@@ -34,7 +34,7 @@ public final class LocalTierFile implements TierFile {
         } catch (IOException | OverlappingFileLockException | UnsupportedOperationException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "The disk cache " + path + " cannot be used (" + e + "); check cache.disk.path and its rights",
+                    "The disk cache " + path + " cannot be used (" + e + "); check cache.disk.path and its permissions",
                     e);
         }
     }
@@ -45,7 +45,7 @@ public final class LocalTierFile implements TierFile {
         try {
             FileLock lock = channel.tryLock();
             if (lock == null) {
-                throw new IOException("another process uses it");
+                throw new IOException("it is in use by another process");
             }
             channel.truncate(0);
             return channel;

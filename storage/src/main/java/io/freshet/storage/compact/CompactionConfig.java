@@ -28,7 +28,8 @@ public record CompactionConfig(
         if (!(maxWriteAmplification > 0)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Compaction maxWriteAmplification is " + maxWriteAmplification + "; it must be above 0");
+                    "Compaction setting maxWriteAmplification is " + maxWriteAmplification
+                            + "; it must be greater than 0");
         }
     }
 
@@ -60,7 +61,8 @@ public record CompactionConfig(
     private static void atLeast(String name, long value, long least) {
         if (value < least) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "Compaction " + name + " is " + value + "; it must be at least " + least);
+                    ErrorKind.INVALID,
+                    "Compaction setting " + name + " is " + value + "; it must be at least " + least);
         }
     }
 

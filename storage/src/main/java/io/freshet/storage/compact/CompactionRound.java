@@ -212,7 +212,8 @@ final class CompactionRound {
         meters.bytesRewritten.increment(rewrite.sizeBytes());
         meters.refusedStreams.increment(refused.size());
         LOG.debug(
-                "{} segments of {} objects became {} of object {} ({} bytes); {} streams had changed meanwhile",
+                "Compacted {} segments of {} objects into {} segments of object {} ({} bytes); {}"
+                        + " streams were modified concurrently",
                 rewrite.inputs().size(),
                 rewrite.inputObjects().size(),
                 rewrite.groups().size(),
@@ -225,7 +226,7 @@ final class CompactionRound {
     private void leaveAlone(FreshetException cause, long lastObjectId, Set<Long> objectIds) {
         switch (cause.kind()) {
             case MISSING ->
-                LOG.info("Object {} went away before it was compacted ({})", lastObjectId, cause.getMessage());
+                LOG.info("Object {} was deleted before it could be compacted ({})", lastObjectId, cause.getMessage());
             case CORRUPT -> {
                 meters.corruptInputs.increment();
                 quarantine(lastObjectId >= 0 ? Set.of(lastObjectId) : objectIds, cause);
@@ -238,6 +239,6 @@ final class CompactionRound {
     private void quarantine(Set<Long> objectIds, FreshetException cause) {
         long untilNanos = parts.clock().nanoTime() + QUARANTINE_MS * 1_000_000;
         objectIds.forEach(id -> quarantinedUntilNanos.put(id, untilNanos));
-        LOG.error("Objects {} cannot be compacted and are left alone for an hour", objectIds, cause);
+        LOG.error("Failed to compact objects {}; skipping them for one hour", objectIds, cause);
     }
 }

@@ -81,7 +81,7 @@ public final class CompactionService implements AutoCloseable {
                 parts.executor().execute(task);
             } catch (RejectedExecutionException e) {
                 throw new FreshetException(
-                        ErrorKind.THROTTLED, "The compaction's executor takes no task; a later round tries again", e);
+                        ErrorKind.THROTTLED, "The compaction executor rejected the task; a later round will retry", e);
             }
         };
     }
@@ -103,7 +103,7 @@ public final class CompactionService implements AutoCloseable {
                         return granted;
                     }
                     FreshetException cause = FreshetException.of(error);
-                    LOG.debug("No answer about the lease of compaction ({})", cause.kind(), cause);
+                    LOG.debug("The request for the compaction lease failed ({})", cause.kind(), cause);
                     if (cause.kind() == ErrorKind.FENCED) {
                         hasLease = false;
                     }
@@ -116,7 +116,7 @@ public final class CompactionService implements AutoCloseable {
             FreshetException cause = FreshetException.of(error);
             meters.failures.increment();
             LOG.warn(
-                    "A round of compaction ended early ({}: {}); the next one plans anew",
+                    "An object compaction round was aborted ({}: {}); the next round will create a new plan",
                     cause.kind(),
                     cause.getMessage());
         }

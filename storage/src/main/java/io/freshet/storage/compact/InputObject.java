@@ -76,7 +76,7 @@ final class InputObject {
     SegmentTrailer trailer(StreamSegment segment) {
         SegmentTrailer trailer = trailers.get(segment);
         if (trailer == null) {
-            throw new IllegalStateException(segment + " is not wanted of object " + objectId);
+            throw new IllegalStateException(segment + " was not requested from object " + objectId);
         }
         return trailer;
     }
@@ -92,8 +92,8 @@ final class InputObject {
             if (!trailer.segment().equals(segment)) {
                 throw new FreshetException(
                         ErrorKind.CORRUPT,
-                        "Object " + objectId + " holds " + trailer.segment() + " where the manifest says " + segment
-                                + "; compare manifest and object with fsck");
+                        "Object " + objectId + " contains " + trailer.segment() + ", but the manifest lists " + segment
+                                + "; compare the manifest and the object with fsck");
             }
             trailers.put(segment, trailer);
             for (int i = trailer.firstBlock(); i < trailer.endBlock(); i++) {
@@ -133,7 +133,7 @@ final class InputObject {
         ObjectIndex open = index;
         ByteBuffer bytes = chunk;
         if (open == null || bytes == null || next >= chunkEnd) {
-            throw new IllegalStateException("No block of object " + objectId + " is at hand");
+            throw new IllegalStateException("No block of object " + objectId + " is loaded");
         }
         int number = blocks.get(next);
         BlockEntry entry = open.blocks().get(number);

@@ -141,7 +141,7 @@ final class ObjectRewriter {
                         return CompletableFuture.<Set<Long>>failedFuture(cause);
                     }
                     LOG.info(
-                            "Object {} could not be committed ({}: {}); trying again in {} ms",
+                            "Failed to commit object {} ({}: {}); retrying in {} ms",
                             swap.objects().get(0).objectId(),
                             cause.kind(),
                             cause.getMessage(),
@@ -162,7 +162,7 @@ final class ObjectRewriter {
         if (!mayGoOn.getAsBoolean()) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Compaction stops: its lease was lost or it was closed; a later round goes on");
+                    "Object compaction stopped because it lost its lease or was closed; a later round will continue");
         }
     }
 
@@ -173,8 +173,8 @@ final class ObjectRewriter {
         if (ageMs > parts.orphanGraceMs() / 2) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "A rewrite took " + ageMs + " ms, more than half of the orphans' grace period of "
-                            + parts.orphanGraceMs() + " ms; it is given up. Raise the read rate or the grace period");
+                    "A rewrite was abandoned after " + ageMs + " ms, more than half of the orphan grace period of "
+                            + parts.orphanGraceMs() + " ms. Increase the read throughput limit or the grace period");
         }
     }
 }

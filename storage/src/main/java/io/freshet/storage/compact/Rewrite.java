@@ -15,7 +15,7 @@ public record Rewrite(List<SegmentGroup> groups) {
     public Rewrite {
         groups = List.copyOf(groups);
         if (groups.isEmpty()) {
-            throw new IllegalArgumentException("A rewrite without segments");
+            throw new IllegalArgumentException("A rewrite must have at least one segment");
         }
     }
 

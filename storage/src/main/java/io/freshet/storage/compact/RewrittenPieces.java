@@ -137,14 +137,14 @@ final class RewrittenPieces implements PieceSource {
         Optional<String> fault = fault();
         if (fault.isPresent()) {
             throw new FreshetException(
-                    io.freshet.common.ErrorKind.INTERNAL, "A rewritten object is wrong: " + fault.get());
+                    io.freshet.common.ErrorKind.INTERNAL, "A rewritten object is invalid: " + fault.get());
         }
     }
 
     private Optional<String> fault() {
         if (segments.size() != rewrite.groups().size()) {
-            return Optional.of(
-                    segments.size() + " segments of " + rewrite.groups().size() + " groups");
+            return Optional.of("it has " + segments.size() + " segments for "
+                    + rewrite.groups().size() + " groups");
         }
         for (int i = 0; i < segments.size(); i++) {
             SegmentGroup from = rewrite.groups().get(i);
@@ -154,7 +154,7 @@ final class RewrittenPieces implements PieceSource {
                     && made.endOffset() == from.endOffset()
                     && (transform.changesBatches() || made.sizeBytes() == from.sizeBytes());
             if (!isSame) {
-                return Optional.of(made + " made of " + from);
+                return Optional.of(made + " does not match its input " + from);
             }
         }
         return Optional.empty();

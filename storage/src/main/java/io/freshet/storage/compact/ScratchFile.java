@@ -38,8 +38,8 @@ public final class ScratchFile implements ScratchSpace {
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "No " + sizeBytes + " bytes of scratch space in " + folder + " (" + e
-                            + "); compaction waits until there is room on that disk",
+                    "Cannot allocate " + sizeBytes + " bytes of scratch space in " + folder + " (" + e
+                            + "); object compaction is paused until that disk has enough free space",
                     e);
         }
     }

@@ -20,7 +20,7 @@ public record SegmentGroup(List<StreamSegment> inputs) {
             }
         }
         if (inputs.isEmpty()) {
-            throw new IllegalArgumentException("A group without segments");
+            throw new IllegalArgumentException("A group must have at least one segment");
         }
     }
 

@@ -54,8 +54,8 @@ public final class BatchHeader {
         if (length < HEADER_BYTES - LENGTH_PREFIX_BYTES || length > available - LENGTH_PREFIX_BYTES) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
-                    "Record batch at position " + position + " claims " + length + " bytes, " + available
-                            + " are left; the bytes are damaged or cut off");
+                    "Record batch at position " + position + " declares " + length + " bytes, but " + available
+                            + " remain; the data is corrupt or truncated");
         }
         return LENGTH_PREFIX_BYTES + length;
     }

@@ -54,6 +54,6 @@ public final class BlockHeader {
                 objectId,
                 "block " + blockNumber + " at position " + entry.position() + " (" + entry.sizeBytes()
                         + " bytes, stream " + entry.streamId() + ", offsets " + entry.baseOffset() + " to "
-                        + entry.endOffset() + ") is damaged: " + how);
+                        + entry.endOffset() + ") is corrupt: " + how);
     }
 }

@@ -27,7 +27,7 @@ final class IndexDecoder {
         for (int i = 0; i < footer.blockCount(); i++) {
             BlockEntry entry = next();
             if (!isValid(entry, position, previous)) {
-                throw damaged("entry " + i + " is impossible: " + entry + " where position " + position + " was due");
+                throw damaged("entry " + i + " is invalid: found " + entry + ", expected position " + position);
             }
             position = entry.endPosition();
             previous = entry;
@@ -76,7 +76,8 @@ final class IndexDecoder {
                     && trailer.blockCount() <= blocks.size() - nextBlock;
             if (!isAfter || !isTiled || !isCovered(trailer, blocks)) {
                 throw ObjectFormat.corrupt(
-                        footer.objectId(), "trailer of " + segment + " contradicts the index or its neighbour");
+                        footer.objectId(),
+                        "trailer of " + segment + " is inconsistent with the index or the adjacent trailer");
             }
             nextBlock = trailer.endBlock();
             previous = segment;
@@ -103,6 +104,6 @@ final class IndexDecoder {
 
     private RuntimeException damaged(String how) {
         return ObjectFormat.corrupt(
-                footer.objectId(), "index at position " + footer.indexPosition() + " is damaged: " + how);
+                footer.objectId(), "index at position " + footer.indexPosition() + " is corrupt: " + how);
     }
 }

@@ -44,8 +44,8 @@ public final class ObjectEncoder {
                 || blockTargetBytes > ObjectFormat.MAX_BLOCK_TARGET_BYTES) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Block target of " + blockTargetBytes + " bytes; choose one from "
-                            + ObjectFormat.MIN_BLOCK_TARGET_BYTES + " to " + ObjectFormat.MAX_BLOCK_TARGET_BYTES);
+                    "Invalid block target size of " + blockTargetBytes + " bytes; it must be between "
+                            + ObjectFormat.MIN_BLOCK_TARGET_BYTES + " and " + ObjectFormat.MAX_BLOCK_TARGET_BYTES);
         }
         this.objectId = objectId;
         this.brokerId = brokerId;
@@ -92,7 +92,7 @@ public final class ObjectEncoder {
     private Walk begun() {
         Walk open = walk;
         if (open == null) {
-            throw new IllegalStateException("No segment of object " + objectId + " was begun");
+            throw new IllegalStateException("No segment of object " + objectId + " has been started");
         }
         return open;
     }
@@ -132,8 +132,8 @@ public final class ObjectEncoder {
         if (!isAfter) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Segment [" + startOffset + ", " + endOffset + ") of stream " + streamId + " comes after " + last
-                            + "; add segments in order of stream id and start offset");
+                    "Segment [" + startOffset + ", " + endOffset + ") of stream " + streamId + " was added after "
+                            + last + "; add segments in order of stream ID and start offset");
         }
     }
 
@@ -226,9 +226,9 @@ public final class ObjectEncoder {
             if (baseOffset < nextOffset || batchEnd <= baseOffset || batchEnd > endOffset) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        "Batch [" + baseOffset + ", " + batchEnd + ") of stream " + streamId
-                                + " does not fit between " + nextOffset + " and " + endOffset
-                                + "; segments hold whole batches in offset order");
+                        "Batch [" + baseOffset + ", " + batchEnd + ") of stream " + streamId + " does not fit between "
+                                + nextOffset + " and " + endOffset
+                                + "; segments must contain whole batches in offset order");
             }
             nextOffset = batchEnd;
         }

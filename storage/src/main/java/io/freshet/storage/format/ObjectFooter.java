@@ -55,17 +55,21 @@ public record ObjectFooter(
     public static ObjectFooter decode(long objectId, long actualSizeBytes, ByteBuffer tail) {
         int start = tail.limit() - ObjectFormat.FOOTER_BYTES;
         if (start < tail.position()) {
-            throw damaged(objectId, actualSizeBytes, "only " + tail.remaining() + " bytes are there");
+            throw damaged(objectId, actualSizeBytes, "only " + tail.remaining() + " bytes are present");
         }
         if (tail.getLong(start + 60) != ObjectFormat.FOOTER_MAGIC) {
-            throw damaged(objectId, actualSizeBytes, "its magic is missing; the object is cut off or is none of ours");
+            throw damaged(
+                    objectId,
+                    actualSizeBytes,
+                    "its magic is missing; the object is truncated or was not written by Freshet");
         }
         if (tail.getInt(start + CRC_POSITION) != ObjectFormat.crc(tail, start, CRC_POSITION)) {
             throw damaged(objectId, actualSizeBytes, "its CRC32C does not match");
         }
         int version = tail.getInt(start + 12);
         if (version != ObjectFormat.VERSION) {
-            throw damaged(objectId, actualSizeBytes, "version " + version + " is unknown to this program");
+            throw damaged(
+                    objectId, actualSizeBytes, "version " + version + " is not supported by this version of Freshet");
         }
         ObjectFooter footer = new ObjectFooter(
                 tail.getLong(start),
@@ -86,7 +90,8 @@ public record ObjectFooter(
             throw damaged(expectedObjectId, actualSizeBytes, "it belongs to object " + objectId);
         }
         if (objectSizeBytes != actualSizeBytes) {
-            throw damaged(expectedObjectId, actualSizeBytes, "it was written for " + objectSizeBytes + " bytes");
+            throw damaged(
+                    expectedObjectId, actualSizeBytes, "it was written for an object of " + objectSizeBytes + " bytes");
         }
         long footerPosition = objectSizeBytes - ObjectFormat.FOOTER_BYTES;
         boolean isOrdered = trailersPosition >= ObjectFormat.HEADER_BYTES
@@ -97,7 +102,7 @@ public record ObjectFooter(
                 && footerPosition - indexPosition == (long) blockCount * ObjectFormat.INDEX_ENTRY_BYTES
                 && (long) segmentCount * ObjectFormat.TRAILER_FIXED_BYTES <= indexPosition - trailersPosition;
         if (!isOrdered || !isCounted) {
-            throw damaged(expectedObjectId, actualSizeBytes, "its positions and counts contradict each other: " + this);
+            throw damaged(expectedObjectId, actualSizeBytes, "its positions and counts are inconsistent: " + this);
         }
     }
 
@@ -105,6 +110,6 @@ public record ObjectFooter(
         return ObjectFormat.corrupt(
                 objectId,
                 "footer at position " + Math.max(0, actualSizeBytes - ObjectFormat.FOOTER_BYTES) + " of "
-                        + actualSizeBytes + " bytes is damaged: " + how);
+                        + actualSizeBytes + " bytes is corrupt: " + how);
     }
 }

@@ -81,6 +81,6 @@ public final class ObjectFormat {
         return new FreshetException(
                 ErrorKind.CORRUPT,
                 "Object " + objectId + ": " + where
-                        + ". Keep the object, check the store, and run fsck to see what it covers");
+                        + ". Keep the object, check the store, and run fsck to see which records it contains");
     }
 }

@@ -94,8 +94,8 @@ public final class ObjectIndex {
         return segment(streamId, offset)
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.CORRUPT,
-                        "Object " + objectId() + " holds no offset " + offset + " of stream " + streamId
-                                + " although the manifest names it; compare manifest and object with fsck"));
+                        "Object " + objectId() + " does not contain offset " + offset + " of stream " + streamId
+                                + " although the manifest lists it; compare the manifest and the object with fsck"));
     }
 
     /** Number of {@code segment}'s first block that ends after {@code offset}; its end block if there is none. */
@@ -146,7 +146,7 @@ public final class ObjectIndex {
                 && whole.getInt(24) == slotTag
                 && whole.getInt(28) == ObjectFormat.crc(whole, 0, 28);
         if (!isHeaderIntact) {
-            throw ObjectFormat.corrupt(objectId, "header at position 0 is damaged");
+            throw ObjectFormat.corrupt(objectId, "header at position 0 is corrupt");
         }
         for (int i = 0; i < index.blocks.size(); i++) {
             BlockEntry entry = index.blocks.get(i);

@@ -23,14 +23,16 @@ public final class ObjectParts {
     public static Header header(long objectId, ByteBuffer bytes) {
         ByteBuffer in = bytes.slice();
         if (in.getLong(0) != ObjectFormat.HEADER_MAGIC) {
-            throw ObjectFormat.corrupt(objectId, "header at position 0 is damaged: its magic is missing");
+            throw ObjectFormat.corrupt(objectId, "header at position 0 is corrupt: its magic is missing");
         }
         if (in.getInt(28) != ObjectFormat.crc(in, 0, 28)) {
-            throw ObjectFormat.corrupt(objectId, "header at position 0 is damaged: its CRC32C does not match");
+            throw ObjectFormat.corrupt(objectId, "header at position 0 is corrupt: its CRC32C does not match");
         }
         if (in.getInt(8) != ObjectFormat.VERSION) {
             throw ObjectFormat.corrupt(
-                    objectId, "header at position 0 has version " + in.getInt(8) + ", unknown to this program");
+                    objectId,
+                    "header at position 0 has version " + in.getInt(8)
+                            + ", which is not supported by this version of Freshet");
         }
         return new Header(in.getLong(16), in.getInt(12), in.getInt(24));
     }

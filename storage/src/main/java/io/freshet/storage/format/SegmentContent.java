@@ -21,7 +21,7 @@ public record SegmentContent(
         batches = List.copyOf(batches);
         if (startOffset < 0 || endOffset <= startOffset) {
             throw new IllegalArgumentException(
-                    "Not a segment: [" + startOffset + ", " + endOffset + ") of stream " + streamId);
+                    "Invalid segment: [" + startOffset + ", " + endOffset + ") of stream " + streamId);
         }
     }
 }

@@ -46,7 +46,7 @@ public final class SlotObjects implements SlotFormat {
     public EncodedSlot encode(SlotName name, long acknowledgedSlots, List<WalEntry> entries) {
         if (entries.isEmpty()) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "Slot '" + keyOf(name.key()) + "' would be empty; only fences are");
+                    ErrorKind.INVALID, "Slot '" + keyOf(name.key()) + "' would be empty; only a fence may be empty");
         }
         List<WalEntry> sorted = new ArrayList<>(entries);
         sorted.sort(Comparator.comparingLong(WalEntry::streamId));
@@ -103,7 +103,7 @@ public final class SlotObjects implements SlotFormat {
         int tag = whole.getInt(24);
         boolean isFence = tag == tag(key, FENCE);
         if (!isFence && tag != tag(key, RECORDS)) {
-            throw corrupt(key, "its header at position 0 is damaged, or of another slot");
+            throw corrupt(key, "its header at position 0 is corrupt or belongs to another slot");
         }
         ObjectIndex index = verify(key, whole, tag);
         if (isFence != index.segments().isEmpty()) {
@@ -114,7 +114,7 @@ public final class SlotObjects implements SlotFormat {
         }
         for (SegmentTrailer segment : index.segments()) {
             if (segment.blockCount() == 0 || segment.checkpoint().epochStarts().size() != 1) {
-                throw corrupt(key, "its segment " + segment.segment() + " is none of a slot");
+                throw corrupt(key, "its segment " + segment.segment() + " is not valid for a slot");
             }
         }
         for (SegmentTrailer segment : index.segments()) {
@@ -136,7 +136,7 @@ public final class SlotObjects implements SlotFormat {
         try {
             return ObjectIndex.verify(whole.getLong(16), whole, tag);
         } catch (FreshetException e) {
-            throw new FreshetException(e.kind(), "Slot '" + keyOf(key) + "' is damaged. " + e.getMessage(), e);
+            throw new FreshetException(e.kind(), "Slot '" + keyOf(key) + "' is corrupt. " + e.getMessage(), e);
         }
     }
 
@@ -183,7 +183,7 @@ public final class SlotObjects implements SlotFormat {
     private static FreshetException corrupt(SlotKey key, String how) {
         return new FreshetException(
                 ErrorKind.CORRUPT,
-                "Slot '" + keyOf(key) + "' is damaged: " + how
-                        + ". Keep the object, check the store, and restore it from a version or replica");
+                "Slot '" + keyOf(key) + "' is corrupt: " + how
+                        + ". Keep the object, check the store, and restore the object from a previous version or a replica");
     }
 }

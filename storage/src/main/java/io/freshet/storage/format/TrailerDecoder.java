@@ -49,8 +49,7 @@ final class TrailerDecoder {
         int abortedCount = trailers.getInt();
         int producerBytes = trailers.getInt();
         if (startOffset < 0 || endOffset <= startOffset || dataBytes < 0) {
-            throw damaged(
-                    "offsets " + startOffset + " to " + endOffset + " with " + dataBytes + " bytes are impossible");
+            throw damaged("offsets " + startOffset + " to " + endOffset + " with " + dataBytes + " bytes are invalid");
         }
         List<EpochStart> epochs = epochStarts(epochCount);
         List<AbortedTransaction> aborted = abortedTransactions(abortedCount);
@@ -84,7 +83,7 @@ final class TrailerDecoder {
 
     private void need(long bytes) {
         if (bytes < 0 || bytes > trailers.remaining()) {
-            throw damaged(bytes + " bytes are claimed where " + trailers.remaining() + " are left");
+            throw damaged(bytes + " bytes are declared, but " + trailers.remaining() + " remain");
         }
     }
 
@@ -92,6 +91,6 @@ final class TrailerDecoder {
         return ObjectFormat.corrupt(
                 footer.objectId(),
                 "trailers at position " + footer.trailersPosition() + ", byte " + trailers.position()
-                        + ", are damaged: " + how);
+                        + ", are corrupt: " + how);
     }
 }

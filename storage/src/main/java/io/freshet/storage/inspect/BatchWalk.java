@@ -54,9 +54,9 @@ final class BatchWalk {
             } catch (FreshetException e) {
                 damage(
                         at,
-                        "the batch has an impossible length (" + block.getInt(Math.min(at + 8, block.limit() - 4))
-                                + "), " + (block.limit() - at)
-                                + " bytes are left; what follows in this block is not shown");
+                        "the batch has an invalid length (" + block.getInt(Math.min(at + 8, block.limit() - 4))
+                                + ") with " + (block.limit() - at)
+                                + " bytes remaining; the rest of this block is not shown");
                 return;
             }
             visitor.visit(number, check(at, size));
@@ -74,8 +74,8 @@ final class BatchWalk {
         if (!isInside) {
             damage(
                     at,
-                    "the batch claims offsets " + baseOffset + " to " + endOffset + ", where " + nextOffset + " to "
-                            + entry.endOffset() + " were due");
+                    "the batch declares offsets " + baseOffset + " to " + endOffset + ", expected " + nextOffset
+                            + " to " + entry.endOffset());
         }
         int stored = block.getInt(at + CRC_FIELD);
         CRC32C crc = new CRC32C();

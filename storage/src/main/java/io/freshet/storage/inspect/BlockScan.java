@@ -43,7 +43,7 @@ final class BlockScan {
                 break;
             }
             damages.add(new Damage(
-                    "block", position, "no block header verifies here; the next one is at position " + next));
+                    "block", position, "no valid block header at this position; the next one is at position " + next));
             position = next;
         }
         return blocks;

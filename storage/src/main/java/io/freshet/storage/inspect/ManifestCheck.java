@@ -41,7 +41,7 @@ public final class ManifestCheck {
                     streamId,
                     segment.startOffset(),
                     Math.min(next, segment.endOffset()),
-                    "the manifest names these offsets twice, the second time in object " + segment.objectId()));
+                    "the manifest lists these offsets twice, the second time in object " + segment.objectId()));
         }
         isFirst = false;
         next = Math.max(next, segment.endOffset());
@@ -58,13 +58,13 @@ public final class ManifestCheck {
                     streamId,
                     endOffset,
                     next,
-                    "the manifest goes on behind the committed end " + endOffset));
+                    "the manifest extends beyond the committed end offset " + endOffset));
         }
         return List.copyOf(findings);
     }
 
     private void gap(long from, long to) {
         findings.add(
-                Finding.ofRange(Kind.GAP, -1, streamId, from, to, "no segment of the manifest holds these offsets"));
+                Finding.ofRange(Kind.GAP, -1, streamId, from, to, "no segment in the manifest contains these offsets"));
     }
 }

@@ -38,7 +38,8 @@ public final class ObjectInspector {
     public ObjectLayout layout() {
         long size = source.sizeBytes();
         if (size < ObjectFormat.HEADER_BYTES + ObjectFormat.FOOTER_BYTES) {
-            damages.add(new Damage("object", 0, "it has " + size + " bytes, too few for header and footer"));
+            damages.add(
+                    new Damage("object", 0, "it has " + size + " bytes, which is too small for a header and a footer"));
             return new ObjectLayout(expectedId, size, null, null, List.of(), List.of(), false, damages);
         }
         ByteBuffer tail = tail(size, (int) Math.min(size, FIRST_TAIL_BYTES));
@@ -99,7 +100,8 @@ public final class ObjectInspector {
             damages.add(new Damage(
                     "header",
                     0,
-                    "it names broker " + header.brokerId() + ", the footer names broker " + footer.brokerId()));
+                    "it specifies broker " + header.brokerId() + ", but the footer specifies broker "
+                            + footer.brokerId()));
         }
         name.contradiction(header).ifPresent(how -> damages.add(new Damage("header", 24, how)));
         return header;
@@ -160,7 +162,7 @@ public final class ObjectInspector {
             found.add(new Damage(
                     "block",
                     entry.position(),
-                    "block " + number + " holds " + walk.records() + " records, the index says "
+                    "block " + number + " contains " + walk.records() + " records, but the index lists "
                             + entry.recordCount()));
         }
         return found;

@@ -51,10 +51,10 @@ public sealed interface ObjectName {
         String named = "broker " + slot.key().brokerId() + ", epoch "
                 + slot.key().brokerEpoch() + ", slot " + slot.key().slot();
         if (kind.isEmpty()) {
-            return Optional.of("its slot tag " + tag + " is not that of " + named + ", as its key says");
+            return Optional.of("its slot tag " + tag + " does not match its key (" + named + ")");
         }
         return kind.get() == SlotKind.FENCE || header.brokerId() == slot.key().brokerId()
                 ? Optional.empty()
-                : Optional.of("broker " + header.brokerId() + " wrote it, but its key says " + named);
+                : Optional.of("it was written by broker " + header.brokerId() + ", but its key specifies " + named);
     }
 }

@@ -44,20 +44,19 @@ public final class SegmentDigest {
                 return compare(row, held);
             }
         }
-        return Optional.of("object " + row.objectId() + " holds no offset " + row.startOffset() + " of stream "
-                + row.streamId() + ", but the manifest says that it holds " + row.startOffset() + " to "
-                + row.endOffset());
+        return Optional.of("object " + row.objectId() + " does not contain offset " + row.startOffset() + " of stream "
+                + row.streamId() + ", but the manifest lists offsets " + row.startOffset() + " to " + row.endOffset());
     }
 
     private static Optional<String> compare(StreamSegment row, StreamSegment held) {
         if (row.endOffset() > held.endOffset()) {
-            return Optional.of("object " + row.objectId() + " holds offsets " + held.startOffset() + " to "
-                    + held.endOffset() + " of stream " + row.streamId() + ", but the manifest says "
+            return Optional.of("object " + row.objectId() + " contains offsets " + held.startOffset() + " to "
+                    + held.endOffset() + " of stream " + row.streamId() + ", but the manifest lists "
                     + row.startOffset() + " to " + row.endOffset());
         }
         boolean isWhole = row.startOffset() == held.startOffset() && row.endOffset() == held.endOffset();
         if (isWhole && !row.equals(held)) {
-            return Optional.of("the manifest's row " + row + " is not the trailer's " + held);
+            return Optional.of("the manifest entry " + row + " does not match the trailer " + held);
         }
         return Optional.empty();
     }

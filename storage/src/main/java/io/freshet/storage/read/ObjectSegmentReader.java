@@ -64,7 +64,7 @@ public final class ObjectSegmentReader implements SegmentReader {
             StreamSegment segment, long offset, int maxBytes, long endOffset, boolean minOneBatch) {
         if (offset < segment.startOffset() || offset >= segment.endOffset()) {
             return CompletableFuture.failedFuture(new FreshetException(
-                    ErrorKind.INVALID, "Offset " + offset + " is not in " + segment + "; look the segment up again"));
+                    ErrorKind.INVALID, "Offset " + offset + " is not in " + segment + "; look up the segment again"));
         }
         long limit = Math.min(endOffset, segment.endOffset());
         if (offset >= limit || (maxBytes <= 0 && !minOneBatch)) {

@@ -100,7 +100,7 @@ final class SegmentRead {
         if (bytes == null) {
             if (slices.isEmpty()) {
                 result.completeExceptionally(FreshetException.of(
-                        error == null ? new IllegalStateException("A block came without its bytes") : error));
+                        error == null ? new IllegalStateException("A block was loaded without data") : error));
             } else {
                 finish();
             }
@@ -215,7 +215,8 @@ final class SegmentRead {
         return new FreshetException(
                 ErrorKind.CORRUPT,
                 "Object " + index.objectId() + ": block " + block + " ("
-                        + index.blocks().get(block) + ") verifies but holds a damaged batch: " + failure.getMessage(),
+                        + index.blocks().get(block) + ") has a valid checksum but contains a corrupt batch: "
+                        + failure.getMessage(),
                 failure);
     }
 }

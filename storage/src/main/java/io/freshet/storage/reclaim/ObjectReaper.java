@@ -61,7 +61,7 @@ public final class ObjectReaper implements AutoCloseable {
             if (error != null && !closed) {
                 FreshetException cause = FreshetException.of(error);
                 LOG.warn(
-                        "Retired objects could not be deleted ({}: {}); trying again in {} ms",
+                        "Failed to delete retired objects ({}: {}); retrying in {} ms",
                         cause.kind(),
                         cause.getMessage(),
                         config.reapPeriodMs());
@@ -121,7 +121,7 @@ public final class ObjectReaper implements AutoCloseable {
             failures.put(objectId, new Failure(parts.clock().nanoTime() + pauseMs * 1_000_000, count));
         }
         failed.increment();
-        LOG.warn("Retired object {} could not be deleted ({}); trying again in {} ms", key, reason, pauseMs);
+        LOG.warn("Failed to delete retired object {} ({}); retrying in {} ms", key, reason, pauseMs);
     }
 
     private CompletableFuture<Integer> reapBatch(List<Long> ids) {

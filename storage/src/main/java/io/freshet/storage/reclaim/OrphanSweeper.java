@@ -45,7 +45,7 @@ public final class OrphanSweeper implements AutoCloseable {
         return parts.metadata()
                 .unknownObjects(keyById.keySet())
                 .thenApply(ids -> ids.stream()
-                        .map(id -> Objects.requireNonNull(keyById.get(id), "not asked for"))
+                        .map(id -> Objects.requireNonNull(keyById.get(id), "object ID was not requested"))
                         .collect(Collectors.toUnmodifiableSet()));
     }
 

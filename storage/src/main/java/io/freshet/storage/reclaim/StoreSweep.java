@@ -89,7 +89,7 @@ final class StoreSweep implements AutoCloseable {
             if (error != null && !closed) {
                 FreshetException cause = FreshetException.of(error);
                 LOG.warn(
-                        "A slice of {} in the object store could not be swept ({}: {}); trying again in {} ms",
+                        "Failed to sweep a key range of {} in the object store ({}: {}); retrying in {} ms",
                         prefix,
                         cause.kind(),
                         cause.getMessage(),
@@ -178,14 +178,15 @@ final class StoreSweep implements AutoCloseable {
             int gone = keys.size() - outcome.failed().size();
             deleted.increment(gone);
             LOG.info(
-                    "{} of {} objects under {} that the quorum does not know were deleted, the first is {}",
+                    "Deleted {} of {} orphaned objects under {} that are unknown to the metadata quorum; the"
+                            + " first is {}",
                     gone,
                     keys.size(),
                     prefix,
                     keys.get(0));
             outcome.failed()
                     .forEach((key, reason) ->
-                            LOG.warn("Orphan {} could not be deleted ({}); a later pass tries again", key, reason));
+                            LOG.warn("Failed to delete orphaned object {} ({}); a later pass will retry", key, reason));
         });
     }
 

@@ -78,7 +78,7 @@ public final class LaneHealing {
             executor.execute(() -> reopen(reopener));
         } catch (RejectedExecutionException e) {
             isReopening = false;
-            LOG.warn("The upload executor is full; WAL lane {} is tried again later", lane.name());
+            LOG.warn("The upload executor is full; recovery of WAL lane {} will be retried later", lane.name());
         }
     }
 
@@ -93,7 +93,8 @@ public final class LaneHealing {
         }
         notBeforeNanos = now + BACKOFF.delayMs(failures) * 1_000_000;
         LOG.error(
-                "WAL lane {} has failed: appends to it are refused until its records are uploaded and it works again. {}",
+                "WAL lane {} has failed; appends to it are rejected until its records are uploaded and"
+                        + " it has recovered. {}",
                 lane.name(),
                 failure.getMessage());
     }
@@ -130,9 +131,12 @@ public final class LaneHealing {
                 tail.laneRenewed(lane);
                 tails.removeIfDrained(tail);
             }
-            LOG.info("WAL lane {} works again, with an empty WAL: all it acknowledged is in objects", lane.name());
+            LOG.info(
+                    "WAL lane {} has recovered with an empty WAL; all records that it acknowledged are in"
+                            + " the object store",
+                    lane.name());
         } catch (RuntimeException e) {
-            LOG.warn("WAL lane {} does not work yet; it is tried again: {}", lane.name(), e.getMessage(), e);
+            LOG.warn("WAL lane {} has not recovered yet; will retry: {}", lane.name(), e.getMessage(), e);
         } finally {
             lastTryNanos = clock.nanoTime();
             isReopening = false;

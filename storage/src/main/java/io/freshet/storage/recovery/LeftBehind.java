@@ -59,13 +59,14 @@ public final class LeftBehind {
     private static void tell(String name, Old old, OptionalLong cut) {
         if (cut.isEmpty()) {
             LOG.warn(
-                    "{} had an unclean election: up to {} records from offset {} on, which the WAL of this broker holds, were given up",
+                    "{} had an unclean election: discarded up to {} records starting at offset {} from this"
+                            + " broker's WAL",
                     name,
                     old.countFrom(0),
                     old.firstOffset());
         } else if (old.countFrom(cut.getAsLong()) > 0) {
             LOG.warn(
-                    "{} had an unclean election: {} records from offset {} on, which the WAL of this broker holds, were given up",
+                    "{} had an unclean election: discarded {} records starting at offset {} from this broker's WAL",
                     name,
                     old.countFrom(cut.getAsLong()),
                     cut.getAsLong());

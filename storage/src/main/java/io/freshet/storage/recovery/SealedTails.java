@@ -193,12 +193,13 @@ public final class SealedTails {
                 return CompletableFuture.failedFuture(new FreshetException(
                         ErrorKind.THROTTLED,
                         "Stream " + state.streamId() + " has " + neededBytes
-                                + " bytes in sealed S3 WALs, more than the " + memory.limitBytes()
-                                + " bytes of this broker's tail cache: enlarge it"));
+                                + " bytes in sealed S3 WALs, which exceeds this broker's tail cache of "
+                                + memory.limitBytes() + " bytes; increase the tail cache size"));
             }
             waits.increment();
             LOG.info(
-                    "Stream {} waits for uploads: {} bytes of it in sealed S3 WALs do not fit beside {} uncommitted bytes",
+                    "Stream {} is waiting for uploads: its {} bytes in sealed S3 WALs do not fit in the tail"
+                            + " cache together with {} uncommitted bytes",
                     state.streamId(),
                     neededBytes,
                     memory.uncommittedBytes());
@@ -211,7 +212,7 @@ public final class SealedTails {
             try {
                 opening.require();
                 if (closed) {
-                    throw new FreshetException(ErrorKind.UNAVAILABLE, "Storage is closed; open it again");
+                    throw new FreshetException(ErrorKind.UNAVAILABLE, "Storage is closed; reopen it");
                 }
             } catch (FreshetException e) {
                 filled.completeExceptionally(e);
@@ -290,7 +291,8 @@ public final class SealedTails {
         private void tellOfGivenUp() {
             if (givenUp.count() > 0) {
                 LOG.warn(
-                        "{} goes on without {} records from offset {} on that WALs hold: they were given up by an unclean election",
+                        "{} continues without {} WAL records starting at offset {}: they were discarded by an"
+                                + " unclean election",
                         name.apply(state.streamId()),
                         givenUp.count(),
                         givenUp.firstOffset());
@@ -312,15 +314,15 @@ public final class SealedTails {
 
         private FreshetException gap(StreamTail tail, List<RecoveredRecord> behindGap) {
             String next = behindGap.isEmpty()
-                    ? "nothing follows"
-                    : behindGap.get(0).source() + " goes on at offset "
+                    ? "no further records follow"
+                    : behindGap.get(0).source() + " resumes at offset "
                             + behindGap.get(0).baseOffset();
             return new FreshetException(
                     ErrorKind.CORRUPT,
                     "Stream " + state.streamId() + " is committed up to offset " + state.endOffset()
-                            + " and its WALs hold it up to " + tail.endOffset() + ", where " + next
+                            + " and its WALs contain records up to offset " + tail.endOffset() + ", after which " + next
                             + ". It should reach " + holdings
-                            + ". Acknowledged records would be lost: bring back the broker or the objects that hold them");
+                            + ". Acknowledged records would be lost: restore the broker or the objects that contain them");
         }
     }
 }

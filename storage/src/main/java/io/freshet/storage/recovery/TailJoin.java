@@ -81,7 +81,9 @@ final class TailJoin {
             if (givenUp.isBehindGap(record.leaderEpoch())) {
                 givenUp.add(record);
             } else {
-                reject(record, "the stream goes on at " + tail.endOffset() + ", so something between is missing");
+                reject(
+                        record,
+                        "the next offset of the stream is " + tail.endOffset() + ", so records in between are missing");
             }
             record.bytes().release();
         }
@@ -102,7 +104,7 @@ final class TailJoin {
     /** Whether the record does not count; what an older leader epoch wrote at its offsets is dropped if it does. */
     private boolean isSuperseded(RecoveredRecord record) {
         if (record.leaderEpoch() > state.leaderEpoch()) {
-            reject(record, "the quorum's leader epoch is only " + state.leaderEpoch());
+            reject(record, "the leader epoch in the metadata quorum is only " + state.leaderEpoch());
             return true;
         }
         if (record.endOffset() <= tail.committedEndOffset()) {
@@ -119,7 +121,7 @@ final class TailJoin {
                 if (isReadAgain) {
                     return true;
                 }
-                reject(record, "leader epoch " + newestEpoch + " has written up to " + tail.endOffset());
+                reject(record, "leader epoch " + newestEpoch + " has already written up to offset " + tail.endOffset());
                 return true;
             }
             tail.truncateRecovered(Math.max(record.baseOffset(), tail.committedEndOffset()));
@@ -131,7 +133,9 @@ final class TailJoin {
         ByteBuffer payload = record.bytes().view();
         int from = BatchSlices.positionEndingAfter(payload, tail.endOffset());
         if (from >= payload.limit() || payload.getLong(from) != tail.endOffset()) {
-            reject(record, "the stream goes on at " + tail.endOffset() + ", in the midst of a batch");
+            reject(
+                    record,
+                    "the next offset of the stream is " + tail.endOffset() + ", which is in the middle of a batch");
             return;
         }
         int length = payload.limit() - from;
@@ -161,7 +165,7 @@ final class TailJoin {
     private void reject(RecoveredRecord record, String why) {
         rejectedRecords++;
         LOG.warn(
-                "WAL record at LSN {} of {} (stream {}, leader epoch {}, offset {}) is not recovered: {}",
+                "Skipping recovery of the WAL record at LSN {} of {} (stream {}, leader epoch {}, offset {}): {}",
                 record.lsn(),
                 record.source(),
                 state.streamId(),

@@ -105,7 +105,8 @@ final class OpenStream implements StreamLog {
                 .named(name)
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.INVALID,
-                        "There is no WAL lane " + name + " for stream " + streamId() + "; this broker runs "
+                        "WAL lane " + name + " is not available for stream " + streamId()
+                                + "; the lanes of this broker are "
                                 + parts.lanes().all().stream()
                                         .map(WalLane::name)
                                         .toList()));
@@ -166,8 +167,8 @@ final class OpenStream implements StreamLog {
         if (newStartOffset > tail.durableEndOffset()) {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.INVALID,
-                    "Stream " + streamId() + " cannot begin at " + newStartOffset + ": its durable end is "
-                            + tail.durableEndOffset()));
+                    "Cannot advance the start offset of stream " + streamId() + " to " + newStartOffset
+                            + ": its durable end offset is " + tail.durableEndOffset()));
         }
         if (newStartOffset > tail.committedEndOffset()) {
             return parts.uploader().uploadNow().thenCompose(nothing -> trimCommitted(newStartOffset));
@@ -180,8 +181,8 @@ final class OpenStream implements StreamLog {
         if (newStartOffset > tail.committedEndOffset()) {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Stream " + streamId() + " is uploaded up to " + tail.committedEndOffset()
-                            + " only and cannot begin at " + newStartOffset + " yet; retry"));
+                    "Stream " + streamId() + " is uploaded only up to offset " + tail.committedEndOffset()
+                            + ", so its start offset cannot advance to " + newStartOffset + " yet; retry"));
         }
         return trimStream(newStartOffset, MAX_TRIM_TRIES).thenRun(() -> {
             tail.trimmed(newStartOffset);
@@ -245,8 +246,9 @@ final class OpenStream implements StreamLog {
         if (tail.firstOffset() > openedEndOffset) {
             throw new FreshetException(
                     ErrorKind.INTERNAL,
-                    "The tail of stream " + streamId() + " begins at " + tail.firstOffset()
-                            + ", behind the opened checkpoint at " + openedEndOffset + "; replay right after opening");
+                    "The tail of stream " + streamId() + " starts at offset " + tail.firstOffset()
+                            + ", after the checkpoint at offset " + openedEndOffset
+                            + " that it was opened with; replay immediately after opening");
         }
         tail.forEachBatch(openedEndOffset, batches);
     }

@@ -121,7 +121,8 @@ public final class StreamOpener {
     private static Optional<FreshetException> refusal(Optional<StreamState> known, long streamId, int leaderEpoch) {
         if (known.isEmpty()) {
             return Optional.of(new FreshetException(
-                    ErrorKind.FENCED, "Stream " + streamId + " does not exist (any more); reload the cluster's state"));
+                    ErrorKind.FENCED,
+                    "Stream " + streamId + " does not exist or was deleted; refresh the cluster metadata"));
         }
         int present = known.get().leaderEpoch();
         return present > leaderEpoch ? Optional.of(fenced(streamId, leaderEpoch, present)) : Optional.empty();
@@ -130,7 +131,7 @@ public final class StreamOpener {
     private static FreshetException fenced(long streamId, int leaderEpoch, int present) {
         return new FreshetException(
                 ErrorKind.FENCED,
-                "Stream " + streamId + " cannot be opened under leader epoch " + leaderEpoch + ": " + present
+                "Stream " + streamId + " cannot be opened with leader epoch " + leaderEpoch + ": " + present
                         + " is newer; reload its state");
     }
 }

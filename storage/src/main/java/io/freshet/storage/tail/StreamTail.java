@@ -257,8 +257,8 @@ public final class StreamTail {
         if (append.baseOffset() != endOffset || append.endOffset() <= append.baseOffset()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Append [" + append.baseOffset() + ", " + append.endOffset() + ") does not follow the end "
-                            + endOffset + " of stream " + streamId + "; assign offsets from the end");
+                    "Append [" + append.baseOffset() + ", " + append.endOffset() + ") does not start at the end offset "
+                            + endOffset + " of stream " + streamId + "; assign offsets starting from the end offset");
         }
     }
 
@@ -285,8 +285,8 @@ public final class StreamTail {
     void failed(TailEntry entry, FreshetException cause) {
         FreshetException reason = new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "The WAL failed below offset " + entry.endOffset() + " of stream " + streamId
-                        + "; it may be appended to when the lane works again: " + cause.getMessage(),
+                "The WAL failed before offset " + entry.endOffset() + " of stream " + streamId
+                        + "; appends can resume when the WAL has recovered: " + cause.getMessage(),
                 cause);
         synchronized (this) {
             access.laneFailed(entry.lane(), reason);
@@ -298,8 +298,8 @@ public final class StreamTail {
     void notTaken(TailEntry entry, FreshetException cause) {
         FreshetException reason = new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "A WAL lane refused offset " + entry.baseOffset() + " of stream " + streamId
-                        + "; open the stream again: " + cause.getMessage(),
+                "The WAL rejected offset " + entry.baseOffset() + " of stream " + streamId + "; reopen the stream: "
+                        + cause.getMessage(),
                 cause);
         synchronized (this) {
             handOver.putBack(entry, cause);

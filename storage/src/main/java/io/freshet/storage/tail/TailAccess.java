@@ -62,7 +62,7 @@ final class TailAccess {
     void requireOpening(long opening) {
         if (opening != openings) {
             throw new FreshetException(
-                    ErrorKind.FENCED, "Stream " + streamId + " was opened anew meanwhile; use the newest handle");
+                    ErrorKind.FENCED, "Stream " + streamId + " has been reopened; use the latest handle");
         }
     }
 
@@ -97,7 +97,7 @@ final class TailAccess {
     void close() {
         closed = true;
         refuse(new FreshetException(
-                ErrorKind.FENCED, "Stream " + streamId + " was closed by its owner; reload the ownership"));
+                ErrorKind.FENCED, "Stream " + streamId + " was closed by its owner; refresh the leader metadata"));
     }
 
     /** Whether the owner left, and no lane may hold what nobody knows of. */
@@ -128,13 +128,13 @@ final class TailAccess {
         if (epoch != leaderEpoch) {
             throw new FreshetException(
                     ErrorKind.FENCED,
-                    "Stream " + streamId + " is open under leader epoch " + leaderEpoch + ", not " + epoch
-                            + " any more; reload the ownership");
+                    "Stream " + streamId + " is open with leader epoch " + leaderEpoch + ", no longer " + epoch
+                            + "; refresh the leader metadata");
         }
         FreshetException reason = refusal;
         if (reason != null) {
             throw new FreshetException(
-                    reason.kind(), "Stream " + streamId + " takes no appends: " + reason.getMessage(), reason);
+                    reason.kind(), "Stream " + streamId + " does not accept appends: " + reason.getMessage(), reason);
         }
     }
 }

@@ -24,7 +24,8 @@ final class TailBatches {
         }
         TailEntry entry = ring[(head + index) & (ring.length - 1)];
         if (entry == null) {
-            throw new IllegalStateException("Entry " + index + " of " + count + " is empty: a bug in the tail's deque");
+            throw new IllegalStateException(
+                    "Entry " + index + " of " + count + " is empty; this is a bug in the tail's deque");
         }
         return entry;
     }

@@ -133,7 +133,8 @@ final class TailEntry implements WalEntry {
     WalLane lane() {
         WalLane target = lane;
         if (target == null) {
-            throw new IllegalStateException("A recovered entry of stream " + tail.streamId() + " goes to no lane");
+            throw new IllegalStateException(
+                    "A recovered entry of stream " + tail.streamId() + " must not be written to a WAL");
         }
         return target;
     }
@@ -164,8 +165,8 @@ final class TailEntry implements WalEntry {
     private FreshetException forgotten() {
         return new FreshetException(
                 ErrorKind.FENCED,
-                "Stream " + tail.streamId() + " left this broker while offset " + baseOffset()
-                        + " was being written; reload the ownership");
+                "Stream " + tail.streamId() + " moved to another broker while offset " + baseOffset()
+                        + " was being written; refresh the leader metadata");
     }
 
     @Override

@@ -127,7 +127,7 @@ public final class WalLane {
             FreshetException cause = failure.get();
             throw new FreshetException(
                     cause.kind(),
-                    "Stream " + streamId + " takes no appends on WAL lane " + name + " at present: "
+                    "Stream " + streamId + " currently does not accept appends on WAL lane " + name + ": "
                             + cause.getMessage(),
                     cause);
         }
@@ -146,16 +146,16 @@ public final class WalLane {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "An append of " + sizeBytes + " bytes to stream " + streamId + " can never fit into a WAL of "
-                            + wal.capacityBytes() + " bytes (lane " + name + ") and a tail of " + memory.limitBytes()
-                            + "; enlarge them or lower the greatest message size");
+                            + wal.capacityBytes() + " bytes (lane " + name + ") and a tail cache of "
+                            + memory.limitBytes() + " bytes; increase their sizes or lower the maximum message size");
         }
         if (usedBytes() + bytes > walLimit || memory.takenBytes() + bytes > memory.limitBytes()) {
             throw new FreshetException(
                     ErrorKind.THROTTLED,
-                    "An append of " + sizeBytes + " bytes to stream " + streamId + " must wait for uploads: "
-                            + usedBytes() + " of " + walLimit + " bytes of WAL lane " + name + " and "
-                            + memory.takenBytes() + " of " + memory.limitBytes()
-                            + " tail bytes hold data that is not uploaded yet; retry");
+                    "An append of " + sizeBytes + " bytes to stream " + streamId
+                            + " must wait for uploads: data that is not yet uploaded occupies " + usedBytes() + " of "
+                            + walLimit + " bytes of WAL lane " + name + " and " + memory.takenBytes() + " of "
+                            + memory.limitBytes() + " bytes of the tail cache; retry");
         }
     }
 

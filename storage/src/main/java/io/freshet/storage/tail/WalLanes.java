@@ -14,7 +14,8 @@ public final class WalLanes {
     public WalLanes(List<WalLane> lanes) {
         this.lanes = List.copyOf(lanes);
         if (lanes.isEmpty()) {
-            throw new FreshetException(ErrorKind.INVALID, "A broker needs at least one WAL lane; none was given");
+            throw new FreshetException(
+                    ErrorKind.INVALID, "A broker needs at least one WAL lane, but none is configured");
         }
     }
 

@@ -63,7 +63,7 @@ final class ObjectIds {
             return;
         }
         reserving = true;
-        retries.untilDone("reserve object ids", error -> false, () -> metadata.reserveObjectIds(RANGE_IDS))
+        retries.untilDone("reserve object IDs", error -> false, () -> metadata.reserveObjectIds(RANGE_IDS))
                 .whenComplete((range, error) -> {
                     if (error == null) {
                         arrived(range);

@@ -123,7 +123,7 @@ final class ObjectUpload {
         try {
             return Optional.of(encodeAll(objectId, runs));
         } catch (FreshetException e) {
-            LOG.error("Object {} could not be encoded; looking for the stream to leave out", objectId, e);
+            LOG.error("Failed to encode object {}; searching for the stream to exclude", objectId, e);
         }
         List<SegmentRun> sound = new ArrayList<>();
         for (SegmentRun run : runs) {
@@ -135,12 +135,12 @@ final class ObjectUpload {
                 run.tail()
                         .stopUploads(new FreshetException(
                                 ErrorKind.CORRUPT,
-                                "Batches of stream " + run.tail().streamId()
-                                        + " in memory do not verify; the stream is stopped, "
-                                        + "its bytes stay in the WAL: " + e.getMessage(),
+                                "In-memory batches of stream " + run.tail().streamId()
+                                        + " are corrupt; the stream is stopped and its data remains in the WAL: "
+                                        + e.getMessage(),
                                 e));
                 LOG.error(
-                        "Stream {} is stopped and left out of uploads",
+                        "Stopped stream {} and excluded it from uploads",
                         run.tail().streamId(),
                         e);
             }
@@ -188,7 +188,7 @@ final class ObjectUpload {
         StreamTail tail = run.tail();
         Optional<StreamState> known = parts.storage().metadata().stream(tail.streamId());
         if (known.isEmpty()) {
-            LOG.info("Stream {} was deleted; its tail is dropped", tail.streamId());
+            LOG.info("Stream {} was deleted; dropping its tail", tail.streamId());
             parts.tails().drop(tail, fenced(tail, "it was deleted"));
             return;
         }
@@ -200,29 +200,31 @@ final class ObjectUpload {
         }
         if (state.ownerId() == parts.storage().brokerId()) {
             LOG.warn(
-                    "Segment [{}, {}) of stream {} under leader epoch {} was refused, the quorum has {}; its tail waits "
-                            + "until the stream is opened again",
+                    "Segment [{}, {}) of stream {} with leader epoch {} was rejected because the metadata"
+                            + " quorum has {}; its tail is kept until the stream is reopened",
                     run.run().startOffset(),
                     run.run().endOffset(),
                     tail.streamId(),
                     run.leaderEpoch(),
                     state);
-            tail.stopUploads(fenced(tail, "the quorum has " + state));
+            tail.stopUploads(fenced(tail, "the metadata quorum has " + state));
             return;
         }
         LOG.warn(
-                "Stream {} under leader epoch {} went to another owner, the quorum has {}; its tail [{}, {}) is dropped",
+                "Stream {} with leader epoch {} moved to another owner (the metadata quorum has {});"
+                        + " dropping its tail [{}, {})",
                 tail.streamId(),
                 run.leaderEpoch(),
                 state,
                 run.run().startOffset(),
                 tail.endOffset());
-        parts.tails().drop(tail, fenced(tail, "the quorum has " + state));
+        parts.tails().drop(tail, fenced(tail, "the metadata quorum has " + state));
     }
 
     private static FreshetException fenced(StreamTail tail, String why) {
         return new FreshetException(
-                ErrorKind.FENCED, "Stream " + tail.streamId() + " is not ours any more: " + why + "; reload its state");
+                ErrorKind.FENCED,
+                "Stream " + tail.streamId() + " is no longer owned by this broker: " + why + "; reload its state");
     }
 
     /** This round was given up: its streams take no more appends until opened again. Their bytes stay in the WAL. */

@@ -68,7 +68,7 @@ final class UploadRound {
                     new Candidate(tail, source, leaderEpoch, checkpoint, tail.whenDurable(checkpoint.endOffset())));
         } catch (RuntimeException e) {
             LOG.warn(
-                    "Stream {} gave no state to seal a segment with; it is left for the next upload",
+                    "Stream {} provided no state for sealing a segment; deferring it to the next upload",
                     tail.streamId(),
                     e);
             leftOver.run();
@@ -90,8 +90,8 @@ final class UploadRound {
             } else {
                 leftOver.run();
                 LOG.warn(
-                        "Stream {} has no run of appends that ends at {}, the end of its owner's state; it is left for "
-                                + "the next upload",
+                        "Stream {} has no run of appends that ends at offset {}, where its owner's state ends;"
+                                + " deferring it to the next upload",
                         tail.streamId(),
                         candidate.checkpoint().endOffset());
             }

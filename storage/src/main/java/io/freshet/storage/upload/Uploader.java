@@ -133,7 +133,7 @@ public final class Uploader implements AutoCloseable {
             parts.storage().executor().execute(this::startIfDue);
         } catch (RejectedExecutionException e) {
             kicked.set(false);
-            LOG.warn("The upload executor is full; the next trigger tries again");
+            LOG.warn("The upload executor is full; the next trigger will retry");
         }
     }
 
@@ -224,7 +224,7 @@ public final class Uploader implements AutoCloseable {
         if (error != null) {
             FreshetException cause = FreshetException.of(error);
             if (!closed) {
-                LOG.error("An upload round was given up ({}): {}", cause.kind(), cause.getMessage(), cause);
+                LOG.error("An upload round was abandoned ({}): {}", cause.kind(), cause.getMessage(), cause);
             }
             answered.forEach(wish -> wish.completeExceptionally(cause));
         } else {
@@ -259,17 +259,13 @@ public final class Uploader implements AutoCloseable {
         }
         wal.trim(lsn).whenComplete((nothing, error) -> {
             if (error != null && !closed) {
-                LOG.warn(
-                        "The WAL lane {} could not be trimmed to LSN {}; the next upload tries again",
-                        lane.name(),
-                        lsn,
-                        error);
+                LOG.warn("Failed to trim WAL lane {} to LSN {}; the next upload will retry", lane.name(), lsn, error);
             }
         });
     }
 
     private static FreshetException closedError() {
-        return new FreshetException(ErrorKind.UNAVAILABLE, "Storage is closed; open it again");
+        return new FreshetException(ErrorKind.UNAVAILABLE, "Storage is closed; reopen it");
     }
 
     /** Begins no more rounds; those under way are given up at their next step. What they did not commit is in the WAL. */

@@ -199,7 +199,7 @@ class ObjectFormatTest {
         SegmentContent shifted =
                 new SegmentContent(6, 101, content.endOffset(), content.batches(), content.checkpoint());
         assertThatThrownBy(() -> encoder.add(shifted)).hasMessageContaining("does not fit");
-        assertThatThrownBy(() -> new ObjectEncoder(1, 1, 100)).hasMessageContaining("choose one");
+        assertThatThrownBy(() -> new ObjectEncoder(1, 1, 100)).hasMessageContaining("it must be between");
     }
 
     @Test
@@ -215,6 +215,6 @@ class ObjectFormatTest {
         }
         assertThat(index.blockAt(trailer, content.endOffset())).isEqualTo(trailer.endBlock());
         assertThat(index.segment(5, 99)).isEmpty();
-        assertThatThrownBy(() -> index.requireSegment(6, 100)).hasMessageContaining("holds no offset 100");
+        assertThatThrownBy(() -> index.requireSegment(6, 100)).hasMessageContaining("does not contain offset 100");
     }
 }

@@ -203,7 +203,7 @@ class ObjectInspectorTest {
         assertThat(inspect(bytes, slot(7, 3, 12)).damages)
                 .as("a data object in a slot's place")
                 .hasSize(1);
-        assertThat(inspect(strangers, slot(7, 3, 12)).damages.get(0).message()).contains("broker 8 wrote it");
+        assertThat(inspect(strangers, slot(7, 3, 12)).damages.get(0).message()).contains("written by broker 8");
     }
 
     private record Entry(long streamId, int leaderEpoch, long baseOffset, long endOffset, ByteBuffer payload)

@@ -166,7 +166,7 @@ public final class BlockWal implements WriteAheadLog {
             isOpen = true;
             return wal;
         } catch (IOException e) {
-            throw deviceFailure(ownedDevice, "could not be opened again", e);
+            throw deviceFailure(ownedDevice, "could not be reopened", e);
         } finally {
             if (!isOpen) {
                 closeQuietly(ownedDevice);
@@ -188,17 +188,22 @@ public final class BlockWal implements WriteAheadLog {
 
     private void registerGauges() {
         String io = device.ioMode();
-        metrics.gauge("freshet.wal.used", "Ring bytes that may not be overwritten", io, this, BlockWal::usedBytes);
-        metrics.gauge("freshet.wal.capacity", "Ring bytes", io, this, BlockWal::capacityBytes);
+        metrics.gauge(
+                "freshet.wal.used",
+                "Bytes of the block WAL that cannot be overwritten yet",
+                io,
+                this,
+                BlockWal::usedBytes);
+        metrics.gauge("freshet.wal.capacity", "Capacity of the block WAL in bytes", io, this, BlockWal::capacityBytes);
         metrics.gauge(
                 "freshet.wal.pending",
-                "Payload bytes handed over and not durable yet",
+                "Payload bytes that were appended but are not yet durable",
                 io,
                 this,
                 BlockWal::pendingBytes);
         metrics.gauge(
                 "freshet.wal.failed",
-                "1 after a device error stopped the lane",
+                "1 if a device error has stopped the block WAL",
                 io,
                 this,
                 wal -> wal.failure == null ? 0 : 1);
@@ -218,8 +223,8 @@ public final class BlockWal implements WriteAheadLog {
         if (size < 0 || size > maxPayloadBytes) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "A WAL entry of " + size + " bytes is not in 0.." + maxPayloadBytes
-                            + ": split it, or configure a larger WAL or record limit");
+                    "WAL entry size of " + size + " bytes is outside the range 0.." + maxPayloadBytes
+                            + "; split the entry, or configure a larger WAL or record limit");
         }
         pendingBytes.add(size);
         entries.offer(entry);
@@ -328,8 +333,8 @@ public final class BlockWal implements WriteAheadLog {
             } catch (RuntimeException | Error e) {
                 stop(new FreshetException(
                         ErrorKind.UNAVAILABLE,
-                        "The WAL lane on " + device.description() + " stopped on an unexpected error (" + e
-                                + "): report it with this log",
+                        "The block WAL on " + device.description() + " stopped after an unexpected error (" + e
+                                + "); report this as a bug and include this log",
                         e));
             }
             FreshetException cause = failure;
@@ -382,7 +387,7 @@ public final class BlockWal implements WriteAheadLog {
                             : new FreshetException(
                                     ErrorKind.UNAVAILABLE,
                                     "The WAL " + device.description()
-                                            + " is closed: retry when the broker is up again"));
+                                            + " is closed; retry after the broker has restarted"));
         }
     }
 
@@ -390,7 +395,7 @@ public final class BlockWal implements WriteAheadLog {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 "The WAL " + device.description() + " " + what + " (" + cause.getMessage()
-                        + "): nothing more is acknowledged on it; check the volume and the system log",
+                        + "); it acknowledges no further writes. Check the volume and the system log",
                 cause);
     }
 

@@ -22,11 +22,13 @@ public record BlockWalConfig(int brokerId, long brokerEpoch, int maxGroupBytes, 
         if (maxGroupBytes < 2 * RingGeometry.BLOCK_BYTES || maxGroupBytes % RingGeometry.BLOCK_BYTES != 0) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "A WAL group limit of " + maxGroupBytes + " bytes is not a multiple of 4096 of at least 8192");
+                    "Invalid WAL group limit of " + maxGroupBytes
+                            + " bytes; it must be a multiple of 4096 and at least 8192");
         }
         if (maxRecordBytes < 1 || maxRecordBytes > 1 << 30) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "A WAL record limit of " + maxRecordBytes + " bytes is not in 1..1073741824");
+                    ErrorKind.INVALID,
+                    "WAL record limit of " + maxRecordBytes + " bytes is outside the range 1..1073741824");
         }
     }
 

@@ -61,7 +61,8 @@ public final class BlockWalDevice {
             Superblock found = SuperblockStore.read(device);
             if (found == null) {
                 throw new FreshetException(
-                        ErrorKind.CORRUPT, "The WAL " + device.description() + " is gone since it was looked at");
+                        ErrorKind.CORRUPT,
+                        "The WAL " + device.description() + " has disappeared since it was inspected");
             }
             return write(device, found, found.claimed(aboveGeneration, owner.clusterId()));
         } catch (IOException e) {

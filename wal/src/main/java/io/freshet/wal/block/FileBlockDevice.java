@@ -86,7 +86,7 @@ public final class FileBlockDevice implements BlockDevice {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     "The WAL " + path + " of " + sizeBytes + " bytes could not be opened (" + e
-                            + "): check that its directory exists, may be written, and has that much space",
+                            + "): check that its directory exists, is writable and has enough free space",
                     e);
         }
     }
@@ -110,8 +110,8 @@ public final class FileBlockDevice implements BlockDevice {
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "The WAL " + path + " could not be opened again (" + e
-                            + "): check that its volume is there and may be written",
+                    "The WAL " + path + " could not be reopened (" + e
+                            + "): check that its volume is mounted and writable",
                     e);
         }
     }
@@ -143,7 +143,10 @@ public final class FileBlockDevice implements BlockDevice {
                 return new Opened(channel, true, (int) alignment);
             }
             channel.close();
-            LOG.info("The WAL {} lies on blocks of {} bytes, too large for direct I/O here", path, alignment);
+            LOG.info(
+                    "The WAL {} is on a file system with a block size of {} bytes, which is too large for direct I/O",
+                    path,
+                    alignment);
         } catch (IOException | UnsupportedOperationException e) {
             LOG.info("The WAL {} cannot be opened for direct I/O ({})", path, e.toString());
         }
@@ -155,14 +158,14 @@ public final class FileBlockDevice implements BlockDevice {
         try {
             lock = channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            LOG.debug("This process has {} open already", path, e);
+            LOG.debug("This process already has {} open", path, e);
         }
         if (lock == null) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     "The WAL " + path
-                            + " is locked by another process, or open in this one already: a WAL has one broker;"
-                            + " stop the other one, or point this one to a WAL of its own");
+                            + " is locked by another process or is already open in this one. Brokers cannot share a"
+                            + " WAL: stop the other broker, or configure a separate WAL for this one");
         }
     }
 
@@ -190,7 +193,7 @@ public final class FileBlockDevice implements BlockDevice {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     "The WAL " + path + " needs " + missingBytes + " more bytes, but its file system has only "
-                            + freeBytes + " free: free some space, put the WAL elsewhere, or configure a smaller one");
+                            + freeBytes + " bytes free: free some space, move the WAL, or configure a smaller one");
         }
         long oldBytes = channel.size();
         try {
@@ -199,11 +202,11 @@ public final class FileBlockDevice implements BlockDevice {
             channel.truncate(oldBytes);
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "The WAL " + path + " needs " + missingBytes + " more bytes, which could not all be written (" + e
-                            + ") although its file system had " + freeBytes + " free at first and has "
+                    "The WAL " + path + " needs " + missingBytes + " more bytes, but writing them failed (" + e
+                            + ") although its file system had " + freeBytes + " bytes free before and has "
                             + Files.getFileStore(path).getUsableSpace()
-                            + " now: free some space, raise this user's quota or limit of file sizes, put the WAL"
-                            + " elsewhere, or configure a smaller one",
+                            + " now: free some space, raise this user's quota or file size limit, move the WAL, or"
+                            + " configure a smaller one",
                     e);
         }
         Path directory = path.toAbsolutePath().getParent();
@@ -232,8 +235,8 @@ public final class FileBlockDevice implements BlockDevice {
         while (target.hasRemaining()) {
             int read = channel.read(target, at);
             if (read <= 0) {
-                throw new EOFException(
-                        "Reading " + path + " ended at position " + at + ", " + target.remaining() + " bytes early");
+                throw new EOFException("Unexpected end of file " + path + " at position " + at + "; expected "
+                        + target.remaining() + " more bytes");
             }
             at += read;
         }

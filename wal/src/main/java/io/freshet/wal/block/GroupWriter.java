@@ -72,8 +72,8 @@ final class GroupWriter {
         if (length != entry.payloadSizeBytes()) {
             throw new FreshetException(
                     ErrorKind.INTERNAL,
-                    "A WAL entry of stream " + entry.streamId() + " at offset " + entry.baseOffset() + " announced "
-                            + entry.payloadSizeBytes() + " bytes and brought " + length);
+                    "A WAL entry of stream " + entry.streamId() + " at offset " + entry.baseOffset() + " declared "
+                            + entry.payloadSizeBytes() + " bytes but contained " + length);
         }
         RecordHeader.encode(entry, recordLsn, writerTag, payload, recordHeader, crc);
         stage(recordHeader);

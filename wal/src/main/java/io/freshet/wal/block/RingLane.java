@@ -150,7 +150,8 @@ final class RingLane {
             try {
                 entry.onDurable(recordLsns[i]);
             } catch (RuntimeException | Error e) {
-                LOG.error("A WAL entry of stream {} threw when told that it is durable", entry.streamId(), e);
+                LOG.error(
+                        "The completion callback of a WAL entry of stream {} threw an exception", entry.streamId(), e);
             }
         }
         return payloadBytes;
@@ -196,7 +197,7 @@ final class RingLane {
             try {
                 listener.accept(usedBytes);
             } catch (RuntimeException e) {
-                LOG.error("The listener for low WAL space threw", e);
+                LOG.error("The listener for low WAL space threw an exception", e);
             }
         }
     }
@@ -230,7 +231,7 @@ final class RingLane {
         try {
             entry.onFailed(cause);
         } catch (RuntimeException e) {
-            LOG.error("A WAL entry of stream {} threw when told that it failed", entry.streamId(), e);
+            LOG.error("The failure callback of a WAL entry of stream {} threw an exception", entry.streamId(), e);
         }
     }
 

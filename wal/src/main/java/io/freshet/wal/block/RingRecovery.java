@@ -85,7 +85,7 @@ final class RingRecovery {
         }
         if (verified < header.recordCount()) {
             LOG.warn(
-                    "The WAL {} holds an incomplete group at LSN {}: {} of {} records verify",
+                    "The WAL {} contains an incomplete group at LSN {}: {} of {} records are valid",
                     device.description(),
                     header.lsn(),
                     verified,
@@ -114,9 +114,9 @@ final class RingRecovery {
                 || header.generation() > superblock.generation()) {
             throw corrupt(
                     nextGroupLsn,
-                    "the group there says that the records before it end at LSN " + header.previousEndLsn()
-                            + " (generation " + header.generation() + "), but they verify only up to LSN "
-                            + lastRecordEndLsn);
+                    "according to the group at that position, the preceding records end at LSN "
+                            + header.previousEndLsn() + " (generation " + header.generation()
+                            + "), but they are valid only up to LSN " + lastRecordEndLsn);
         }
     }
 
@@ -169,7 +169,7 @@ final class RingRecovery {
         for (long lsn = nextGroupLsn + RingGeometry.BLOCK_BYTES; lsn < limitLsn; lsn += RingGeometry.BLOCK_BYTES) {
             GroupHeader later = header(lsn);
             if (later != null) {
-                throw corrupt(nextGroupLsn, "a whole group header follows at LSN " + lsn);
+                throw corrupt(nextGroupLsn, "a valid group header follows at LSN " + lsn);
             }
         }
     }
@@ -177,10 +177,10 @@ final class RingRecovery {
     private FreshetException corrupt(long lsn, String evidence) {
         return new FreshetException(
                 ErrorKind.CORRUPT,
-                "The WAL " + device.description() + " is damaged at position " + geometry.position(lsn) + " (LSN " + lsn
-                        + "; the last record that verifies ends at LSN " + lastRecordEndLsn + "): " + evidence
-                        + ", so acknowledged records are missing. Nothing was changed. Restore it from an intact copy of"
-                        + " the volume; or, to give up what it holds that was not uploaded, keep a copy, move it aside and"
-                        + " start with an empty WAL");
+                "The WAL " + device.description() + " is corrupt at position " + geometry.position(lsn) + " (LSN " + lsn
+                        + "; the last valid record ends at LSN " + lastRecordEndLsn + "): " + evidence
+                        + ", so acknowledged records are missing. Nothing was changed. Restore the WAL from an"
+                        + " intact copy of the volume. Alternatively, to discard the records that were not"
+                        + " uploaded, keep a copy, move the WAL aside and start with an empty WAL");
     }
 }

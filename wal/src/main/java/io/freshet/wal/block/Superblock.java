@@ -148,8 +148,8 @@ record Superblock(
         if (version != VERSION) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The WAL has format version " + version + ", this program knows version " + VERSION
-                            + ": start the version of Freshet that wrote it");
+                    "The WAL has format version " + version + ", but this version of Freshet supports version "
+                            + VERSION + "; start the version of Freshet that wrote it");
         }
         return new Superblock(
                 new UUID(source.getLong(16), source.getLong(24)),

@@ -60,8 +60,9 @@ final class SuperblockStore {
         if (geometry.ringSizeBytes() < RingGeometry.MIN_RING_BYTES) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The WAL " + device.description() + " has " + device.sizeBytes() + " bytes, too few for a ring of "
-                            + RingGeometry.MIN_RING_BYTES + ": configure a larger one");
+                    "The WAL " + device.description() + " has " + device.sizeBytes()
+                            + " bytes, which is too small for a ring of " + RingGeometry.MIN_RING_BYTES
+                            + " bytes; configure a larger WAL");
         }
         return geometry;
     }
@@ -79,7 +80,8 @@ final class SuperblockStore {
         Superblock found = read(device);
         if (found == null) {
             LOG.warn(
-                    "Neither superblock of the WAL {} verifies. Everything acknowledged is in objects: it is formatted",
+                    "Neither superblock of the WAL {} is valid. Formatting the WAL, because all acknowledged"
+                            + " records are already in the object store",
                     device.description());
             found = Superblock.first(walId, geometry.ringSizeBytes(), config);
         }
@@ -87,8 +89,8 @@ final class SuperblockStore {
         if (!found.walId().equals(walId)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The WAL " + device.description() + " is " + found.walId() + ", but this broker used " + walId
-                            + " there: put the right volume back, or start the broker again to use this one");
+                    "The WAL " + device.description() + " has ID " + found.walId() + ", but this broker was using WAL "
+                            + walId + " there; reattach the original volume, or restart the broker to use this one");
         }
         long start = Math.max(startLsn, RingGeometry.alignUp(found.durableLsn()));
         SuperblockStore store = new SuperblockStore(device, found);
@@ -144,11 +146,10 @@ final class SuperblockStore {
                     throw new FreshetException(
                             ErrorKind.CORRUPT,
                             "Neither superblock of the WAL " + device.description()
-                                    + " (positions 0 and 4096) verifies, yet position "
+                                    + " (positions 0 and 4096) is valid, but position "
                                     + (position + block.position() - 1)
-                                    + " is not blank. If this is a WAL, restore it from an intact copy of the volume; if"
-                                    + " it is something else, point the WAL elsewhere or overwrite its first 12288 bytes"
-                                    + " with zeros");
+                                    + " is not blank. If this is a WAL, restore it from an intact copy of the volume;"
+                                    + " otherwise, configure another WAL path or overwrite the first 12288 bytes with zeros");
                 }
             }
         }
@@ -159,15 +160,16 @@ final class SuperblockStore {
         if (found.brokerId() != config.brokerId()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The WAL " + device.description() + " belongs to broker " + found.brokerId() + ", this is broker "
-                            + config.brokerId() + ": point this broker to its own WAL or set its node id right");
+                    "The WAL " + device.description() + " belongs to broker " + found.brokerId()
+                            + ", but this is broker " + config.brokerId()
+                            + "; configure this broker's own WAL or correct its node.id");
         }
         if (found.ringSizeBytes() > geometry.ringSizeBytes()) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
                     "The WAL " + device.description() + " was formatted with a ring of " + found.ringSizeBytes()
                             + " bytes, but only " + geometry.ringSizeBytes()
-                            + " are there: it was cut off; restore it from an intact copy of the volume");
+                            + " bytes are present: it was truncated. Restore it from an intact copy of the volume");
         }
     }
 }

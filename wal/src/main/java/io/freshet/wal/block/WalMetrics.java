@@ -31,7 +31,7 @@ final class WalMetrics implements AutoCloseable {
                 .publishPercentileHistogram()
                 .register(meters);
         groupBytes = DistributionSummary.builder("freshet.wal.group")
-                .description("Bytes written per group, headers and padding included")
+                .description("Bytes written per group, including headers and padding")
                 .baseUnit("bytes")
                 .tag(LANE, "block")
                 .register(meters);

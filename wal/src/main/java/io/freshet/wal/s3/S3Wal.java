@@ -87,18 +87,21 @@ public final class S3Wal implements WriteAheadLog {
     }
 
     private void registerGauges() {
-        metrics.gauge("freshet.wal.s3.inflight", "Slots on their way to the store", lane, SlotLane::slotsInFlight);
-        metrics.gauge("freshet.wal.s3.used", "Slot bytes that no trim has freed", this, S3Wal::usedBytes);
+        metrics.gauge("freshet.wal.s3.inflight", "Slots in flight to the object store", lane, SlotLane::slotsInFlight);
+        metrics.gauge("freshet.wal.s3.used", "Bytes of slots that have not been trimmed", this, S3Wal::usedBytes);
         metrics.gauge(
-                "freshet.wal.s3.pending", "Payload bytes handed over and not durable yet", this, S3Wal::pendingBytes);
+                "freshet.wal.s3.pending",
+                "Payload bytes that were appended but are not yet durable",
+                this,
+                S3Wal::pendingBytes);
         metrics.gauge(
                 "freshet.wal.s3.stalled",
-                "1 while the store does not take a slot",
+                "1 while a slot cannot be written to the object store",
                 lane,
                 waiting -> waiting.stalledBy() == null ? 0 : 1);
         metrics.gauge(
                 "freshet.wal.s3.failed",
-                "1 after the lane was fenced",
+                "1 if the S3 WAL has been fenced",
                 lane,
                 stopped -> stopped.failure() == null ? 0 : 1);
     }
@@ -119,8 +122,9 @@ public final class S3Wal implements WriteAheadLog {
         if (size < 1 || size > config.flight().maxRecordBytes()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "A WAL entry of " + size + " bytes is not in 1.."
-                            + config.flight().maxRecordBytes() + ": split it, or configure a larger record limit");
+                    "WAL entry size of " + size + " bytes is outside the range 1.."
+                            + config.flight().maxRecordBytes()
+                            + "; split the entry, or configure a larger record limit");
         }
         pendingBytes.add(size);
         entries.offer(entry);

@@ -24,9 +24,15 @@ public record S3WalConfig(
     public static final long DEFAULT_FENCE_RETENTION_MS = 24 * 3_600_000L;
 
     public S3WalConfig {
-        require(brokerId >= 0 && brokerEpoch >= 0, "broker " + brokerId + " epoch " + brokerEpoch + " are negative");
-        require(capacityBytes >= batching.maxBytes, "a capacity of " + capacityBytes + " bytes holds no slot");
-        require(fenceRetentionMs >= 1_000, "a fence retention of " + fenceRetentionMs + " ms is below a second");
+        require(
+                brokerId >= 0 && brokerEpoch >= 0,
+                "broker ID " + brokerId + " and epoch " + brokerEpoch + " must not be negative");
+        require(
+                capacityBytes >= batching.maxBytes,
+                "the capacity of " + capacityBytes + " bytes is too small for one slot");
+        require(
+                fenceRetentionMs >= 1_000,
+                "the fence retention of " + fenceRetentionMs + " ms must be at least one second");
     }
 
     /**
@@ -91,13 +97,16 @@ public record S3WalConfig(
         }
 
         public Batching {
-            require(maxBytes >= 4096 && maxBytes <= 1 << 30, "a batch of " + maxBytes + " bytes is not in 4096..2^30");
+            require(
+                    maxBytes >= 4096 && maxBytes <= 1 << 30,
+                    "the batch size of " + maxBytes + " bytes must be in the range 4096..2^30");
             require(
                     minAgeMs >= 1 && maxAgeMs >= minAgeMs && maxAgeMs <= 60_000,
-                    "batch ages of " + minAgeMs + " to " + maxAgeMs + " ms are not ascending within 1..60000");
-            require(latencyTargetMs >= 1, "a latency target of " + latencyTargetMs + " ms is below 1");
-            require(putsPerSecond > 0, "a budget of " + putsPerSecond + " puts a second is not positive");
-            require(putBurst >= 1, "a burst of " + putBurst + " puts is below 1");
+                    "the batch ages of " + minAgeMs + " to " + maxAgeMs
+                            + " ms must be ascending and in the range 1..60000");
+            require(latencyTargetMs >= 1, "the latency target of " + latencyTargetMs + " ms must be at least 1");
+            require(putsPerSecond > 0, "the budget of " + putsPerSecond + " PUT requests per second must be positive");
+            require(putBurst >= 1, "the burst of " + putBurst + " PUT requests must be at least 1");
         }
     }
 
@@ -124,20 +133,24 @@ public record S3WalConfig(
         public static final Flight DEFAULT = new Flight(8, 64L << 20, 50, 128 << 20, 4, 30_000);
 
         public Flight {
-            require(maxSlots >= 1 && maxSlots <= MOST_SLOTS, maxSlots + " slots in flight are not in 1.." + MOST_SLOTS);
-            require(maxBytes >= 1, maxBytes + " bytes in flight are below 1");
-            require(minHedgeDelayMs >= 1, "a hedge after " + minHedgeDelayMs + " ms is below 1");
+            require(
+                    maxSlots >= 1 && maxSlots <= MOST_SLOTS,
+                    "the limit of " + maxSlots + " slots in flight must be in the range 1.." + MOST_SLOTS);
+            require(maxBytes >= 1, "the limit of " + maxBytes + " bytes in flight must be at least 1");
+            require(minHedgeDelayMs >= 1, "the hedge delay of " + minHedgeDelayMs + " ms must be at least 1");
             require(
                     maxRecordBytes >= 1 && maxRecordBytes <= 1 << 30,
-                    "a record limit of " + maxRecordBytes + " bytes is not in 1..2^30");
-            require(readAheadSlots >= 1 && readAheadSlots <= 64, readAheadSlots + " slots read ahead are not in 1..64");
-            require(closeTimeoutMs >= 0, "a close timeout of " + closeTimeoutMs + " ms is negative");
+                    "the record limit of " + maxRecordBytes + " bytes must be in the range 1..2^30");
+            require(
+                    readAheadSlots >= 1 && readAheadSlots <= 64,
+                    "the read-ahead of " + readAheadSlots + " slots must be in the range 1..64");
+            require(closeTimeoutMs >= 0, "the close timeout of " + closeTimeoutMs + " ms must not be negative");
         }
     }
 
     private static void require(boolean isValid, String what) {
         if (!isValid) {
-            throw new FreshetException(ErrorKind.INVALID, "S3 WAL settings: " + what + "; correct them");
+            throw new FreshetException(ErrorKind.INVALID, "Invalid S3 WAL settings: " + what);
         }
     }
 }

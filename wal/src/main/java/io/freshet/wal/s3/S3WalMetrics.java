@@ -29,19 +29,19 @@ final class S3WalMetrics implements AutoCloseable {
 
     S3WalMetrics(MeterRegistry meters) {
         this.meters = meters;
-        puts = counter("freshet.wal.s3.puts", "Puts of slots, hedges and repetitions included");
+        puts = counter("freshet.wal.s3.puts", "PUT requests for slots, including hedged requests and retries");
         bytes = counter("freshet.wal.s3.bytes", "Bytes of slots made durable");
-        hedges = counter("freshet.wal.s3.hedges", "Puts repeated because the first one was slow");
-        retries = counter("freshet.wal.s3.retries", "Puts repeated because the former ones failed");
-        readBacks = counter("freshet.wal.s3.readbacks", "Slots read back to find out whose they are");
+        hedges = counter("freshet.wal.s3.hedges", "Hedged PUT requests, sent because the first request was slow");
+        retries = counter("freshet.wal.s3.retries", "PUT requests retried after a failure");
+        readBacks = counter("freshet.wal.s3.readbacks", "Slots read back to determine their writer");
         records = counter("freshet.wal.s3.records", "Entries made durable");
         slotBytes = DistributionSummary.builder("freshet.wal.s3.slot")
                 .description("Bytes of one slot")
                 .baseUnit("bytes")
                 .register(meters);
-        putTime = timer("freshet.wal.s3.put", "Time of one successful put");
+        putTime = timer("freshet.wal.s3.put", "Latency of a successful PUT request");
         age = timer("freshet.wal.s3.age", "Age of a batch when it was closed");
-        latency = timer("freshet.wal.s3.latency", "Time from a batch's first entry to its acknowledgement");
+        latency = timer("freshet.wal.s3.latency", "Time from a batch's first entry to its acknowledgment");
         registered.addAll(List.of(puts, bytes, hedges, retries, readBacks, records, slotBytes, putTime, age, latency));
     }
 

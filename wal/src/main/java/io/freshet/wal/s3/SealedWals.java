@@ -210,7 +210,7 @@ public final class SealedWals {
 
     private static FreshetException freed(WalKey key) {
         return new FreshetException(
-                ErrorKind.MISSING, "Of " + key + " everything is in objects now; look at the manifest again");
+                ErrorKind.MISSING, "All records of " + key + " have been uploaded to objects; reload the manifest");
     }
 
     /** One reading of a WAL's slots for the requests that had come when it began. */

@@ -97,7 +97,7 @@ final class SlotDeletions {
         failures++;
         if (failures == 1 || failures % 60 == 0) {
             LOG.warn(
-                    "{} trimmed slots of the S3 WAL could not be deleted ({}); they are tried again",
+                    "Failed to delete {} trimmed slots of the S3 WAL ({}); will retry",
                     left.size(),
                     outcome == null
                             ? FreshetException.of(java.util.Objects.requireNonNull(error))

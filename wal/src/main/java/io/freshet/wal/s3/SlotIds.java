@@ -83,7 +83,7 @@ final class SlotIds {
         }
         failures++;
         if (failures == 1 || failures % 60 == 0) {
-            LOG.warn("The S3 WAL could not reserve ids for slots ({}); it tries again", failure.getMessage());
+            LOG.warn("The S3 WAL failed to reserve IDs for slots ({}); will retry", failure.getMessage());
         }
         retries.later(failures, () -> isAsking = false);
     }

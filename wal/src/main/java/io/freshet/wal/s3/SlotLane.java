@@ -170,8 +170,8 @@ final class SlotLane implements SlotWrite.Listener {
         } catch (RuntimeException e) {
             fail(new FreshetException(
                     ErrorKind.INTERNAL,
-                    "The entries of slot '" + SlotWrite.keyOf(name.key()) + "' cannot be laid out (" + e.getMessage()
-                            + "): report it with this log and start the broker again",
+                    "Failed to encode the entries of slot '" + SlotWrite.keyOf(name.key()) + "' (" + e.getMessage()
+                            + "); report this as a bug, include this log, and restart the broker",
                     e));
             return;
         }
@@ -229,7 +229,8 @@ final class SlotLane implements SlotWrite.Listener {
             try {
                 entry.onDurable(lsn);
             } catch (RuntimeException | Error e) {
-                LOG.error("A WAL entry of stream {} threw when told that it is durable", entry.streamId(), e);
+                LOG.error(
+                        "The completion callback of a WAL entry of stream {} threw an exception", entry.streamId(), e);
             }
         }
         ackedSlots = slot.slot() + 1;
@@ -259,7 +260,7 @@ final class SlotLane implements SlotWrite.Listener {
                         fail(new FreshetException(
                                 ErrorKind.FENCED,
                                 "The S3 WAL of broker " + config.brokerId() + " epoch " + config.brokerEpoch()
-                                        + " was ended by another process during a long silence: register again",
+                                        + " was sealed by another process while this broker was inactive; the broker must re-register",
                                 error));
                     }
                 });
@@ -277,8 +278,8 @@ final class SlotLane implements SlotWrite.Listener {
         if (nowNs - stallLoggedAtNs >= STALL_LOG_PERIOD_NS) {
             stallLoggedAtNs = nowNs;
             LOG.warn(
-                    "Slot '{}' could not be put after {} rounds of tries ({}): produce requests to this lane wait"
-                            + " until it can",
+                    "Failed to write slot '{}' after {} rounds of retries ({}); produce requests to the S3"
+                            + " WAL wait until the write succeeds",
                     slot.key(),
                     failures,
                     cause.getMessage());
@@ -322,7 +323,7 @@ final class SlotLane implements SlotWrite.Listener {
     private FreshetException closed() {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "The S3 WAL of broker " + config.brokerId() + " is closed: retry when the broker is up again");
+                "The S3 WAL of broker " + config.brokerId() + " is closed; retry after the broker has restarted");
     }
 
     private void fail(WalEntry entry, FreshetException cause) {
@@ -330,7 +331,7 @@ final class SlotLane implements SlotWrite.Listener {
         try {
             entry.onFailed(cause);
         } catch (RuntimeException e) {
-            LOG.error("A WAL entry of stream {} threw when told that it failed", entry.streamId(), e);
+            LOG.error("The failure callback of a WAL entry of stream {} threw an exception", entry.streamId(), e);
         }
     }
 

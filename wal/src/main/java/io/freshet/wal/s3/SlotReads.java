@@ -136,7 +136,7 @@ final class SlotReads {
                         next(reading, sizes, endSlot, visitor, result);
                     } else if (reading.wal.isSealed()) {
                         result.completeExceptionally(
-                                damaged(read.key, "holds a fence although the WAL was sealed at slot " + endSlot));
+                                damaged(read.key, "contains a fence although the WAL was sealed at slot " + endSlot));
                     } else {
                         result.complete(reading.upTo(read.key.slot()));
                     }
@@ -153,7 +153,7 @@ final class SlotReads {
             Long size = sizes.get(nextSlot);
             if (size == null) {
                 if (ahead.isEmpty()) {
-                    throw damaged(key, "is missing although the WAL goes on to slot " + endSlot);
+                    throw damaged(key, "is missing although the WAL continues to slot " + endSlot);
                 }
                 return;
             }
@@ -168,7 +168,8 @@ final class SlotReads {
 
     private CompletableFuture<ByteBuffer> bytesOf(SlotKey key, long sizeBytes) {
         if (sizeBytes > Integer.MAX_VALUE) {
-            return CompletableFuture.failedFuture(damaged(key, "has " + sizeBytes + " bytes, more than any slot"));
+            return CompletableFuture.failedFuture(
+                    damaged(key, "has " + sizeBytes + " bytes, which exceeds the maximum slot size"));
         }
         return retries.<ByteBuffer>repeat(TRIES, () -> {
                     ByteBuffer target = ByteBuffer.allocate((int) sizeBytes);
@@ -177,7 +178,7 @@ final class SlotReads {
                 .exceptionallyCompose(error -> {
                     FreshetException failure = FreshetException.of(error);
                     boolean isGone = failure.kind() == ErrorKind.MISSING;
-                    return CompletableFuture.failedFuture(isGone ? damaged(key, "has vanished", failure) : failure);
+                    return CompletableFuture.failedFuture(isGone ? damaged(key, "no longer exists", failure) : failure);
                 });
     }
 
@@ -225,8 +226,8 @@ final class SlotReads {
         return new FreshetException(
                 ErrorKind.CORRUPT,
                 "Slot '" + SlotWrite.keyOf(key) + "' of an S3 WAL " + how
-                        + ". Acknowledged records would be lost without it: restore the object from the store's"
-                        + " versions or a replica, then start again",
+                        + ". Acknowledged records would be lost without it: restore the object from a previous"
+                        + " version or a replica of the bucket, then restart the broker",
                 cause);
     }
 }

@@ -118,7 +118,7 @@ final class SlotTrimmer {
             onFenced.accept(cause);
             return;
         }
-        LOG.warn("The S3 WAL could not be trimmed to LSN {}: {}", targetLsn, cause.getMessage());
+        LOG.warn("Failed to trim the S3 WAL to LSN {}: {}", targetLsn, cause.getMessage());
         List<Request> failed = List.copyOf(waiting);
         waiting.clear();
         targetLsn = startLsn;

@@ -193,7 +193,8 @@ final class SlotWrite {
     private CompletableFuture<Boolean> readIfAlike(Optional<ObjectStat> stat) {
         if (stat.isEmpty()) {
             return CompletableFuture.failedFuture(new FreshetException(
-                    ErrorKind.INDETERMINATE, "Slot '" + key + "' was said to exist and is not there"));
+                    ErrorKind.INDETERMINATE,
+                    "The object store reported that slot '" + key + "' exists, but it was not found"));
         }
         if (stat.get().sizeBytes() != bytes.sizeBytes()) {
             return CompletableFuture.completedFuture(false);
@@ -232,9 +233,9 @@ final class SlotWrite {
                 new FreshetException(
                         ErrorKind.FENCED,
                         "Slot '" + key
-                                + "' of this broker's S3 WAL was written by somebody else: the WAL of broker epoch "
+                                + "' of this broker's S3 WAL was written by another process: the WAL of broker epoch "
                                 + name.key().brokerEpoch()
-                                + " has been taken over; nothing more is acknowledged on it, register again"));
+                                + " has been taken over and acknowledges no further writes; the broker must re-register"));
     }
 
     private void failed(FreshetException cause) {

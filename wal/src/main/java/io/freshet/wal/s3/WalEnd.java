@@ -111,12 +111,13 @@ final class WalEnd {
         String key = key(wal, hole);
         return new FreshetException(
                 ErrorKind.CORRUPT,
-                "Slot '" + key + "' of an S3 WAL is missing from " + store.describe() + ", and "
+                "Slot '" + key + "' of an S3 WAL is missing from " + store.describe() + ", but "
                         + slots.tailMap(hole, false).size()
-                        + " slots lie behind it: its owner had acknowledged it, so the"
-                        + " bucket has lost it. Restore the object from the store's versions or a replica, and look for the"
-                        + " rule or person that deletes under wal/. If it is gone for good, give up its records and all behind"
-                        + " it by: bin/freshet storage end-wal " + key + " --accept-loss --bucket URI");
+                        + " later slots exist. Its owner had acknowledged it, so the bucket has lost it. Restore"
+                        + " the object from a previous version or a replica of the bucket, and find the lifecycle"
+                        + " rule or user that deletes objects under wal/. If the object cannot be restored,"
+                        + " discard its records and all later ones with: bin/freshet storage end-wal " + key
+                        + " --accept-loss --bucket URI");
     }
 
     private static String key(WalState wal, long slot) {
@@ -152,9 +153,9 @@ final class WalEnd {
                     if (stat.isEmpty()) {
                         return CompletableFuture.failedFuture(new FreshetException(
                                 ErrorKind.CORRUPT,
-                                "Slot '" + key(wal, slot)
-                                        + "' was said to exist and is not there: the store does not keep"
-                                        + " put-if-absent; check it before anything else"));
+                                "The object store reported that slot '" + key(wal, slot)
+                                        + "' exists, but it was not found: the store does not enforce put-if-absent. Check the"
+                                        + " store before taking any other action"));
                     }
                     slots.put(slot, stat.get().sizeBytes());
                     return find(wal, slots, slot);

@@ -141,8 +141,8 @@ public final class WalImport implements RecoveryVisitor {
         if (outcome != PutOutcome.CREATED && !isOurs(name, encoded.sizeBytes())) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Slot '" + SlotWrite.keyOf(key) + "' was written by another process that brings in the same WAL;"
-                            + " it is tried again");
+                    "Slot '" + SlotWrite.keyOf(key)
+                            + "' was written by another process that is importing the same WAL; will retry");
         }
     }
 

@@ -63,15 +63,14 @@ final class WalOpening {
         if (wal.brokerEpoch() > config.brokerEpoch()) {
             throw new FreshetException(
                     ErrorKind.FENCED,
-                    "Broker " + config.brokerId() + " epoch " + config.brokerEpoch()
-                            + " cannot open its S3 WAL: epoch " + wal.brokerEpoch()
-                            + " has one already; register again");
+                    "Broker " + config.brokerId() + " epoch " + config.brokerEpoch() + " cannot open its S3 WAL: epoch "
+                            + wal.brokerEpoch() + " already has one; the broker must re-register");
         }
         if (wal.brokerEpoch() == config.brokerEpoch()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "Broker " + config.brokerId() + " epoch " + config.brokerEpoch()
-                            + " has opened its S3 WAL before, and slots are never written twice; register again");
+                            + " has already opened its S3 WAL, and slots are never overwritten; the broker must re-register");
         }
     }
 }

@@ -105,7 +105,7 @@ public final class WalReclaim implements AutoCloseable {
                     isBusy = false;
                     if (error != null && !isClosed) {
                         LOG.warn(
-                                "Sealed S3 WALs could not be freed, it is tried again: {}",
+                                "Failed to reclaim sealed S3 WALs; will retry: {}",
                                 FreshetException.of(error).getMessage());
                     }
                 }));
@@ -177,7 +177,7 @@ public final class WalReclaim implements AutoCloseable {
         return retries.repeat(TRIES, () -> parts.registry.trim(wal.brokerId(), wal.brokerEpoch(), wal.sealedEndSlot()))
                 .thenCompose(trimmed -> {
                     freedWals.increment();
-                    LOG.info("{} is freed: objects hold all of it", WalKey.of(wal));
+                    LOG.info("Reclaimed {}: all of its records have been uploaded to objects", WalKey.of(wal));
                     return delete(wal, slots(wal.startSlot(), wal.sealedEndSlot()));
                 })
                 .exceptionallyCompose(error -> {
@@ -240,7 +240,7 @@ public final class WalReclaim implements AutoCloseable {
     private static void logFailures(WalState wal, DeleteOutcome outcome) {
         if (!outcome.failed().isEmpty()) {
             LOG.warn(
-                    "{} slots of {} could not be deleted ({}); a sweeper tries again",
+                    "Failed to delete {} slots of {} ({}); the orphan sweeper will retry",
                     outcome.failed().size(),
                     WalKey.of(wal),
                     outcome.failed().values().iterator().next());

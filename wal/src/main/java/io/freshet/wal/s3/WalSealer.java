@@ -100,11 +100,11 @@ public final class WalSealer implements AutoCloseable {
         this.tasks = new SerialTasks(services.executor());
         this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
         this.sealTime = Timer.builder("freshet.wal.s3.takeover.seal")
-                .description("From the first sight of a fenced broker's open WAL to its seal by this process")
+                .description("Time from detecting a fenced broker's open WAL until this process seals it")
                 .register(services.meters());
         this.failedTries = services.meters().counter("freshet.wal.s3.takeover.failures");
         Gauge.builder("freshet.wal.s3.takeover.unsealed", this, sealer -> sealer.unsealed)
-                .description("Open WALs of brokers that are fenced or gone")
+                .description("Open WALs of fenced or unregistered brokers")
                 .register(services.meters());
         this.timer = services.scheduler().scheduleRepeatedly(config.periodMs(), this::look);
     }
@@ -178,7 +178,7 @@ public final class WalSealer implements AutoCloseable {
 
     private void seal(WalState wal, WalKey key, Dead known) {
         known.isBusy = true;
-        LOG.info("Ending {}: its owner is fenced or gone", key);
+        LOG.info("Sealing {} because its owner is fenced or no longer registered", key);
         S3WalRecovery recovery =
                 new S3WalRecovery(config.brokerId(), READ_AHEAD_SLOTS, store, registry, format, services);
         RetryLoop.start(() -> recovery.seal(wal))
@@ -199,7 +199,8 @@ public final class WalSealer implements AutoCloseable {
         long pauseMs = failure.kind() == ErrorKind.CORRUPT ? DAMAGED_PAUSE_MS : retries.delayMs(known.failures);
         known.notBeforeNs = nowNs + TimeUnit.MILLISECONDS.toNanos(pauseMs);
         LOG.error(
-                "{} could not be ended, {} ms after its owner was seen dead; its partitions wait, it is tried again: {}",
+                "Failed to seal {}, {} ms after the failure of its owner was detected; its partitions"
+                        + " remain unavailable, will retry: {}",
                 key,
                 TimeUnit.NANOSECONDS.toMillis(nowNs - known.sinceNs),
                 failure.getMessage());

@@ -230,7 +230,7 @@ class BlockWalTest {
         Wals.open(device).close();
         assertThatThrownBy(() -> BlockWal.open(BlockWalConfig.of(2), device, Wals.collect(List.of()), Wals.services()))
                 .isInstanceOf(FreshetException.class)
-                .hasMessageContaining("belongs to broker 1, this is broker 2");
+                .hasMessageContaining("belongs to broker 1, but this is broker 2");
     }
 
     @Test

@@ -50,7 +50,7 @@ class FileBlockDeviceTest {
         assertThatThrownBy(() -> Wals.open(FileBlockDevice.open(file, SIZE_BYTES / 2)))
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.CORRUPT))
-                .hasMessageContaining("cut off");
+                .hasMessageContaining("truncated");
     }
 
     @Test
@@ -81,8 +81,8 @@ class FileBlockDeviceTest {
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.UNAVAILABLE))
                 .hasMessageMatching("The WAL .*/wal needs " + (1L << 55)
-                        + " more bytes, but its file system has only [0-9]+ free: free some space, put the WAL"
-                        + " elsewhere, or configure a smaller one");
+                        + " more bytes, but its file system has only [0-9]+ bytes free: free some space, move the"
+                        + " WAL, or configure a smaller one");
         assertThat(file).as("an empty file would count as a WAL").doesNotExist();
         FileBlockDevice.open(file, SIZE_BYTES).close();
         assertThatThrownBy(() -> FileBlockDevice.open(file, 1L << 55)).hasMessageContaining("more bytes");

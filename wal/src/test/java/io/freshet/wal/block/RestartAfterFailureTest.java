@@ -120,7 +120,7 @@ class RestartAfterFailureTest {
                 .isInstanceOfSatisfying(
                         FreshetException.class,
                         error -> assertThat(error.kind()).isEqualTo(ErrorKind.INVALID))
-                .hasMessageContaining("put the right volume back");
+                .hasMessageContaining("reattach the original volume");
         assertThat(Wals.recover(other.image())).hasSize(5);
         assertThat(other.isClosed()).isTrue();
     }

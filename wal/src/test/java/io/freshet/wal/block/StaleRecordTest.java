@@ -53,7 +53,7 @@ class StaleRecordTest {
         }
         device.bytes[RING + 4096 + 7] ^= 1;
         assertThatThrownBy(() -> Wals.recover(device.image()))
-                .hasMessageContaining("damaged")
+                .hasMessageContaining("is corrupt")
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.CORRUPT));
         device.bytes[RING + 4096 + 7] ^= 1;
@@ -71,7 +71,7 @@ class StaleRecordTest {
             byte[] image = device.image();
             image[RING + 4096 + 200 + RecordHeader.SIZE_BYTES + 50] ^= 1;
             assertThatThrownBy(() -> Wals.recover(image))
-                    .hasMessageContaining("verify only up to LSN " + (4096 + 200))
+                    .hasMessageContaining("are valid only up to LSN " + (4096 + 200))
                     .isInstanceOfSatisfying(
                             FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.CORRUPT));
         }

@@ -55,7 +55,7 @@ class S3WalHoleTest {
             assertThatThrownBy(next.opening::join)
                     .satisfies(e -> assertThat(FreshetException.of(e).kind()).isEqualTo(ErrorKind.CORRUPT))
                     .hasMessageContaining("'" + key(lost) + "'")
-                    .hasMessageContaining((9 - lost) + " slots")
+                    .hasMessageContaining((9 - lost) + " later slots")
                     .hasMessageContaining("freshet storage end-wal " + key(lost));
             assertThat(other.bucket.keys()).as("nothing was laid into the hole").doesNotContain(key(lost));
         }

@@ -233,7 +233,7 @@ class S3WalTest {
     void anOversizedRecordIsRefusedAndNotHandedOver() {
         Owner owner = cluster.open();
         SimEntry entry = new SimEntry(1, 1, 0, "x", new byte[0]);
-        assertThatThrownBy(() -> owner.wal().append(entry)).hasMessageContaining("not in 1..");
+        assertThatThrownBy(() -> owner.wal().append(entry)).hasMessageContaining("outside the range 1..");
         assertThat(entry.lsn).isNotDone();
     }
 
@@ -247,6 +247,6 @@ class S3WalTest {
                 new SimpleSlots(),
                 first.host.services(first.meters));
         cluster.runtime.advance(100);
-        assertThatThrownBy(again::join).hasMessageContaining("has opened its S3 WAL before");
+        assertThatThrownBy(again::join).hasMessageContaining("has already opened its S3 WAL");
     }
 }
