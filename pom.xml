@@ -93,7 +93,11 @@
 
     <jacoco.agent/>
     <test.heap>1g</test.heap>
-    <test.jit/>
+    <!-- Test JVMs exit before the optimizing compiler pays off. -Dtest.jit= runs the tests with the JVM's defaults. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
+    <!-- The JUnit tag expression that selects the tier; the profiles below change it. See docs/design/testing.md. -->
+    <test.tags>!slow</test.tags>
+    <oracle.skip>true</oracle.skip>
     <test.jvm.args>-Xmx${test.heap} -XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.tryReflectionSetAccessible=true --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</test.jvm.args>
   </properties>
 
@@ -285,6 +289,7 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>${surefire.version}</version>
           <configuration>
             <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit}</argLine>
+            <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
@@ -292,7 +297,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>${surefire.version}</version>
           <configuration>
-            <argLine>@{jacoco.agent} ${test.jvm.args}</argLine>
+            <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit}</argLine>
+            <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <includes><include>**/*IT.java</include><include>**/*ST.java</include></includes>
@@ -358,23 +364,11 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <fork>true</fork>
+              <!-- The compiler runs in Maven's JVM; .mvn/jvm.config opens the JDK packages that Error Prone needs. -->
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ReferenceEquality:ERROR -Xep:MissingOverride:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:DefaultCharset:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:WaitNotInLoop:ERROR -Xep:ClassCanBeStatic:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:OperatorPrecedence:ERROR -Xep:JdkObsolete:ERROR</arg>
-                <!-- The compiler ends before a second JIT compiler has paid for itself. -->
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
@@ -384,6 +378,34 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Adds the slow tier: the remaining system tests, random simulation seeds and a sample of Kafka's tests. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <test.tags>!slow | slow</test.tags>
+        <oracle.skip>false</oracle.skip>
+      </properties>
+    </profile>
+    <!-- -Dsubject=tables limits the slow tier to the given subjects. -->
+    <profile>
+      <id>subject</id>
+      <activation><property><name>subject</name></property></activation>
+      <properties>
+        <test.tags>!slow | ${subject}</test.tags>
+        <oracle.skip>false</oracle.skip>
+      </properties>
+    </profile>
+    <!-- A test that is selected by name runs regardless of its tier. -->
+    <profile>
+      <id>named-test</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><test.tags>!slow | slow</test.tags></properties>
+    </profile>
+    <profile>
+      <id>named-integration-test</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><test.tags>!slow | slow</test.tags></properties>
     </profile>
     <!-- mvn -Pcoverage verify writes target/site/jacoco in every module. -->
     <profile>

@@ -10,6 +10,12 @@
   </parent>
   <artifactId>freshet-tests</artifactId>
   <name>Freshet: tests</name>
+
+  <properties>
+    <!-- -Dtest.forks=1 runs one test class at a time. -->
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId></dependency>
@@ -20,12 +26,18 @@
     <dependency><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
+    <!-- Only for the build order: system tests start the packaged distribution. -->
+    <dependency>
+      <groupId>io.freshet</groupId><artifactId>freshet-dist</artifactId><version>${project.version}</version><type>pom</type>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
-        <!-- for tests/oracle, whose own class path is another one -->
+        <!-- tests/oracle starts its brokers on this class path -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -44,17 +56,15 @@
         <executions>
           <execution>
             <id>default-test</id>
-            <configuration><excludes><exclude>**/sim/**</exclude></excludes></configuration>
+            <configuration><excludedGroups>simulated</excludedGroups></configuration>
           </execution>
           <execution>
-            <!-- Kafka's Raft client keeps what waits in sets, whose order comes from objects' hash codes: with constant ones a seed is all
-                 there is to a simulation. -->
+            <!-- Kafka's Raft client iterates over hash sets. Constant identity hash codes make a seed determine the whole run. -->
             <id>simulations</id>
             <goals><goal>test</goal></goals>
             <configuration>
-              <includes><include>**/sim/**/*Test.java</include></includes>
-              <!-- Each runs in one thread, on virtual time: side by side they are as good. -->
-              <forkCount>2</forkCount>
+              <excludedGroups>!simulated</excludedGroups>
+              <forkCount>${test.forks}</forkCount>
               <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit} -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:hashCode=2</argLine>
             </configuration>
           </execution>
@@ -62,16 +72,36 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <runOrder>alphabetical</runOrder>
+          <systemPropertyVariables>
+            <freshet.dist>${project.basedir}/../bin/target/freshet-${project.version}/freshet-${project.version}</freshet.dist>
+            <freshet.fork>${surefire.forkNumber}</freshet.fork>
+          </systemPropertyVariables>
+          <environmentVariables>
+            <!-- Inherited by the servers and tools that tests start. -->
+            <KAFKA_JVM_PERFORMANCE_OPTS>${test.jit}</KAFKA_JVM_PERFORMANCE_OPTS>
+          </environmentVariables>
+        </configuration>
+        <!-- Each class runs in exactly one execution, also when it is selected by name. -->
         <executions>
           <execution>
             <id>default</id>
-            <configuration><excludes><exclude>**/KerberosIT.java</exclude></excludes></configuration>
+            <configuration>
+              <excludedGroups>alone | kerberos</excludedGroups>
+              <forkCount>${test.forks}</forkCount>
+            </configuration>
           </execution>
           <execution>
-            <!-- Java keeps the first Kerberos configuration of a process, and tests of tables have it read one. -->
+            <id>alone</id>
+            <goals><goal>integration-test</goal></goals>
+            <configuration><excludedGroups>!alone</excludedGroups></configuration>
+          </execution>
+          <execution>
+            <!-- A JVM keeps the first Kerberos configuration that it reads, and the table tests read one. -->
             <id>kerberos</id>
             <goals><goal>integration-test</goal></goals>
-            <configuration><includes combine.self="override"><include>**/KerberosIT.java</include></includes></configuration>
+            <configuration><excludedGroups>!kerberos</excludedGroups></configuration>
           </execution>
         </executions>
       </plugin>

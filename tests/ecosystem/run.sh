@@ -9,5 +9,5 @@ freshet_home
 kafka="$root/tests/bench/kafka"
 [ -d "$kafka/target/lib" ] || mvn -q -f "$kafka/pom.xml" package
 modules=$(IFS=,; echo "$*")
-exec mvn -B -ntp -f "$root/tests/ecosystem/pom.xml" -pl "$modules" -am --fail-at-end test \
+exec mvn -B -ntp -T1 -f "$root/tests/ecosystem/pom.xml" -pl "$modules" -am --fail-at-end test \
   -Dfreshet.dist="$FRESHET_DIST" -Dkafka.lib="$kafka/target/lib"

@@ -12,7 +12,7 @@ if [ $# = 0 ]; then
 fi
 tests=$(IFS=,; echo "$*")
 result=0
-mvn -B -ntp -Dquick -pl tests/oracle -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false \
+mvn -B -ntp -Dquick -Pslow -pl tests/oracle -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false \
   -Dit.test=None -Dfailsafe.failIfNoSpecifiedTests=false \
   -Doracle.tests="$tests" -Doracle.try.excluded="${TRY_EXCLUDED:-false}" || result=$?
 tests/oracle/count.py

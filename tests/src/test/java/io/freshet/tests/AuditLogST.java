@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a server as it is shipped writes of changes and refusals. */
+@Slow.Security
 class AuditLogST {
     private static final String SECRET = "nobody-may-read-this";
     private static final String CALLER = "User:ANONYMOUS at 127.0.0.1 ";

@@ -38,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Five broker processes, all load on two of them, some of it on few partitions: once balancing may move, the five are within
  * the tolerance of even in a minute, and neither the producer nor the consumer sees an error. Prints the course.
  */
+@Slow.Cluster
+@RunsAlone
 class BalancingST {
     private static final int BROKERS = 5;
     private static final int PARTITIONS = 60;

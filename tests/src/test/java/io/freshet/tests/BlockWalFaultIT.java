@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The block WAL's device fails under load and works again. Seed: {@code -Dfreshet.seed}.
  */
 @Timeout(120)
+@RunsAlone
 class BlockWalFaultIT {
     private static final int PARTITIONS = 3;
 

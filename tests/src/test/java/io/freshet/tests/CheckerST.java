@@ -28,6 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * see an anomaly. Seconds for each lane: {@code -Dfreshet.check.seconds} (20); seed: {@code -Dfreshet.seed}. A longer run:
  * {@code bin/freshet-check}.
  */
+@Slow.Cluster
+@Slow.Storage
+@RunsAlone
 class CheckerST {
     private static final String BUCKET = "checked";
 

@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
  * Wall clocks of running servers jump by minutes and hours, each on its own. Who leads what depends on monotonic clocks only, so nobody
  * loses a partition, and the store, which refuses requests of wrong times, is still written to.
  */
+@Slow.Cluster
+@RunsAlone
 class ClockST {
     private static final int PARTITIONS = 12;
     private static final long BOUND_MS = 15_000;

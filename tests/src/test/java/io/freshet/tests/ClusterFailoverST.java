@@ -28,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * and of transactional producers. Each test prints what was done and how long what did not take writes, leaves the cluster whole, and checks that what was
  * acknowledged is read back once, in order. Bounds are far above the targets, for machines that do something else besides.
  */
+@Slow.Cluster
+@RunsAlone
 class ClusterFailoverST {
     private static final int WRITERS = 3;
     private static final long SESSION_MS = MetadataNodeConfig.DEFAULT_BROKER_SESSION_TIMEOUT_MS;

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deaths that need clusters of their own: two of five brokers at once, a controller that says nothing, and a broker whose WAL nobody else can read. */
+@Slow.Cluster
+@RunsAlone
 class ClusterRecoveryST {
     private static final long SESSION_MS = MetadataNodeConfig.DEFAULT_BROKER_SESSION_TIMEOUT_MS;
     private static final long DETECTED_MS = 5 * SESSION_MS;

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A gigabyte written, all memory given up (the server restarts, the page cache is dropped), and read back byte for byte, from a
  * folder and from S3. Size: {@code -Dfreshet.cold.mib} (1024).
  */
+@Slow.Storage
+@RunsAlone
 class ColdReadST {
     private static final int VALUE_BYTES = 64 * 1024;
     private static final int PARTITIONS = 4;

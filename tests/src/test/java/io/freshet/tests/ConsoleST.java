@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a cluster of three processes: the same answers from any broker, and every screen in a real browser. */
+@Slow.Tools
 class ConsoleST {
     private static final int ORDERS = 600;
     private static final String[] ODD = {

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three controllers and three brokers that keep only the manifests of what they lead: whoever compacts, sweeps, deletes, trims or
  * verifies has to ask for the rest.
  */
+@Slow.Cluster
 class DedicatedControllersST {
     private static final int PARTITIONS = 12;
     private static final int EXPIRING = 3;

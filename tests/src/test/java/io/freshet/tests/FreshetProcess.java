@@ -24,8 +24,11 @@ import java.util.stream.Stream;
 /** {@code bin/freshet up} of the packaged distribution in a process of its own. Used by one thread. */
 final class FreshetProcess implements AutoCloseable {
     private static final long START_TIMEOUT_SECONDS = 60;
-    private static final int FIRST_PORT = 30_000;
-    private static final int PORTS = 2_760;
+    /** Ports 30000 to 32759 are split into one range for each test JVM that can run at the same time. */
+    private static final int PORT_RANGES = 4;
+
+    private static final int PORTS = 690;
+    private static final int FIRST_PORT = 30_000 + PORTS * (Integer.getInteger("freshet.fork", 0) % PORT_RANGES);
     private static final int PORTS_EACH = 10;
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger(PORTS_EACH * new Random().nextInt(PORTS / PORTS_EACH));
@@ -71,7 +74,7 @@ final class FreshetProcess implements AutoCloseable {
     static Path distribution() {
         String configured = System.getProperty("freshet.dist");
         if (configured != null && !configured.isEmpty()) {
-            return Path.of(configured);
+            return Path.of(configured).toAbsolutePath().normalize();
         }
         try (Stream<Path> outer = Files.list(Path.of("..", "bin", "target"))) {
             Path made = outer.filter(Files::isDirectory)

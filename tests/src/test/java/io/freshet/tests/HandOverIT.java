@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions move between whole brokers while clients use them. */
 @Timeout(240)
+@RunsAlone
 class HandOverIT {
     @TempDir
     Path temp;

@@ -15,10 +15,12 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that log in by Kerberos, and get the rights of the name that the rules make of their principal. */
+@Tag("kerberos")
 class KerberosIT {
     private static final String MODULE = "com.sun.security.auth.module.Krb5LoginModule required";
     private static final String CONFIGURATION = "java.security.krb5.conf";

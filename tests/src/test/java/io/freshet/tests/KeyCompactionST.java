@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A compacted topic as clients see it: last values stay, deleted keys go, over a restart; group offsets do not grow for ever. */
+@Slow.Storage
 class KeyCompactionST {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int KEYS = 20;

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's own tools for moves, unchanged, and {@code freshet broker}, on a cluster of three processes. */
 @Timeout(600)
+@Slow.Tools
+@Slow.Cluster
 class MoveToolsST {
     @TempDir
     static Path folder;

@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
  * Network partitions of a cluster whose nodes have network namespaces of their own. {@link PartitionScenarios} does and asserts it all, in
  * a process enclosed in namespaces, with which everything ends.
  */
+@Slow.Cluster
+@RunsAlone
 class PartitionST {
     @TempDir
     Path folder;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What nobody may read any more leaves the object store too: by time, by size, by DeleteRecords, and with its topic. */
+@Slow.Storage
 class RetentionST {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

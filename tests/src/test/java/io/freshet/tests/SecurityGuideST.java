@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows {@code docs/guides/security.md}: the commands are read from that page and run as they stand there, but for their ports. The server has the
  * settings of later sections from the start on.
  */
+@Slow.Security
 class SecurityGuideST {
     private static final String START = "bin/freshet-server-start.sh secure.properties\n";
     private static final String FORMAT = "bin/kafka-storage.sh format";

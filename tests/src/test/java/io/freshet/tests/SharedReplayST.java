@@ -40,6 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
  * (1.0 on a quiet machine, 1.4 on a loaded one). There the ratio is printed, and the test asserts only what holds on any
  * machine: that the groups share.
  */
+@Slow.Storage
+@RunsAlone
 class SharedReplayST {
     private static final int GROUPS = 8;
     private static final int PARTITIONS = 4;

@@ -33,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server with a heap of 512 MiB, and nothing else configured, under more load than its store takes: none at all. */
 @Timeout(170)
+@Slow.Storage
+@RunsAlone
 class SmallHeapST {
     private static final String BUCKET = "small";
     private static final int PARTITIONS = 3;

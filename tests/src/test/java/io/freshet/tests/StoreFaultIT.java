@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A whole server under load whose object store fails in every way, one after the other. Seed: {@code -Dfreshet.seed}.
  */
 @Timeout(170)
+@RunsAlone
 class StoreFaultIT {
     private static final String BUCKET = "faults";
     private static final int PARTITIONS = 3;

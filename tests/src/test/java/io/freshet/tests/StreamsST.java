@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A Kafka Streams application with a state store, killed again and again, counts every record once. */
+@Slow.Tools
 class StreamsST {
     private static final int PARTITIONS = 2;
     private static final int KEYS = 10;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code freshet table} in processes of its own, which are killed, beside a server that goes on. */
+@Slow.Tables
 class TablesST {
     private static final int PARTITIONS = 3;
     /** {@code -Dfreshet.table.kills=100} makes a long run. */

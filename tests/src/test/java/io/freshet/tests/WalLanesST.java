@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The s3 lane, alone and beside the block lane, on a real S3 server, with kill -9 under load. Rounds: {@code
  * -Dfreshet.kill.rounds} (2); seed: {@code -Dfreshet.seed}.
  */
+@Slow.Storage
 class WalLanesST {
     private static final int PARTITIONS = 3;
     private static final int PRODUCERS = 3;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker and the process that writes its tables are killed while that publishes, adds columns and joins files. */
+@Slow.Tables
 class WriterKillsST {
     /** {@code -Dfreshet.table.kills=100} makes a long run. */
     private static final int KILLS = Integer.getInteger("freshet.table.kills", 2);

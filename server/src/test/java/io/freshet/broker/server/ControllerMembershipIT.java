@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.MetadataFormat.Voter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,8 +36,8 @@ class ControllerMembershipIT {
     @SuppressWarnings("NullAway.Init")
     private Controllers controllers;
 
-    private void start(int count, Clock clock, Map<String, String> overrides) {
-        controllers = new Controllers(directory, clock, overrides);
+    private void start(int count, Map<String, String> overrides) {
+        controllers = new Controllers(directory, overrides);
         controllers.startVoters(count);
     }
 
@@ -49,7 +48,7 @@ class ControllerMembershipIT {
 
     @Test
     void describesTheQuorumOnEveryNode() throws Exception {
-        start(3, Clock.system(), Map.of());
+        start(3, Map.of());
         commit(1, 3);
         int leader = controllers.leader();
         for (int id : controllers.ids()) {
@@ -78,7 +77,7 @@ class ControllerMembershipIT {
 
     @Test
     void describesConfigurationsOnEveryNode() throws Exception {
-        start(3, Clock.system(), Map.of());
+        start(3, Map.of());
         commit(9, 9);
         try (Admin admin = admin(1)) {
             change(admin, "log.retention.ms", "3600000");
@@ -120,7 +119,7 @@ class ControllerMembershipIT {
 
     @Test
     void aNodeJoinsVotesAndIsNeededThenLeaves() throws Exception {
-        start(1, Clock.system(), Map.of());
+        start(1, Map.of());
         Set<Integer> done = commit(1, 10);
         controllers.startWithoutVote(2);
         controllers.startWithoutVote(3);
@@ -142,10 +141,8 @@ class ControllerMembershipIT {
 
     @Test
     void aFollowerFarBehindLoadsASnapshot() {
-        JumpingClock clock = new JumpingClock();
         start(
                 3,
-                clock,
                 Map.of(
                         "metadata.max.retention.bytes",
                         "1024",
@@ -160,7 +157,7 @@ class ControllerMembershipIT {
         controllers.stop(follower);
         done.addAll(commit(100, 140));
         controllers.awaitEverywhere(done);
-        clock.jump(61_000);
+        controllers.clock.jump(61_000);
         done.addAll(commit(200, 203));
         for (int id : controllers.ids()) {
             Path first = controllers

@@ -4,7 +4,6 @@ package io.freshet.broker.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.common.runtime.Clock;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
@@ -22,7 +21,7 @@ class ControllerQuorumIT {
     private Controllers controllers;
 
     private void start(int count) {
-        controllers = new Controllers(directory, Clock.system(), Map.of());
+        controllers = new Controllers(directory, Map.of());
         controllers.startVoters(count);
     }
 

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.FreshetException;
-import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.ClusterController.ConfigChange;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataFormat.Voter;
@@ -42,14 +41,13 @@ final class Controllers implements AutoCloseable {
 
     final String clusterId = Uuid.randomUuid().toString();
     private final Path directory;
-    private final Clock clock;
+    final JumpingClock clock = new JumpingClock();
     private final Map<String, String> overrides;
     private final Map<Integer, Voter> places = new TreeMap<>();
     private final Map<Integer, ControllerServer> running = new TreeMap<>();
 
-    Controllers(Path directory, Clock clock, Map<String, String> overrides) {
+    Controllers(Path directory, Map<String, String> overrides) {
         this.directory = directory;
-        this.clock = clock;
         this.overrides = overrides;
     }
 
@@ -213,12 +211,10 @@ final class Controllers implements AutoCloseable {
         List<Thread> closing =
                 all.stream().map(server -> new Thread(server::close)).toList();
         closing.forEach(Thread::start);
-        for (Thread thread : closing) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        }
+        // The last leader waits five seconds for a successor that cannot be elected; advancing the clock ends that wait.
+        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(() -> {
+            clock.jump(2_000);
+            return closing.stream().noneMatch(Thread::isAlive);
+        });
     }
 }

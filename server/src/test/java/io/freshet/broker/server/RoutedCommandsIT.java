@@ -3,7 +3,6 @@ package io.freshet.broker.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.IdRange;
 import io.freshet.metadata.QuorumNode;
 import java.nio.file.Path;
@@ -28,7 +27,7 @@ class RoutedCommandsIT {
 
     @BeforeEach
     void start() {
-        controllers = new Controllers(directory, Clock.system(), Map.of());
+        controllers = new Controllers(directory, Map.of());
         controllers.startVoters(3);
         broker = new ObservingBroker(directory.resolve("broker"), 100, controllers.clusterId, controllers.bootstrap());
         Controllers.get(broker.node.ready());

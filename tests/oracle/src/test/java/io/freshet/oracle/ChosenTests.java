@@ -18,12 +18,17 @@ import org.junit.platform.launcher.PostDiscoveryFilter;
  * that get them from {@link QuorumTestHarness} find ours.
  */
 public final class ChosenTests implements PostDiscoveryFilter {
+    /** Kafka's classes cannot carry our tags, so their subject is matched here. */
+    private static final String SUBJECT = "kafka";
 
     private static final List<Class<? extends Annotation>> KINDS =
             List.of(ClusterTest.class, ClusterTests.class, ClusterTemplate.class);
 
     @Override
     public FilterResult apply(TestDescriptor test) {
+        if (!List.of(System.getProperty("subject", SUBJECT).split(",")).contains(SUBJECT)) {
+            return FilterResult.excluded("-Dsubject does not include " + SUBJECT);
+        }
         return FilterResult.includedIf(test.getSource()
                 .filter(MethodSource.class::isInstance)
                 .map(MethodSource.class::cast)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
+import io.freshet.cli.KafkaStorage;
 import io.freshet.cli.fleet.Fleet;
 import io.freshet.cli.fleet.FleetNode;
 import io.freshet.cli.fleet.NodeProcess;
@@ -156,9 +157,8 @@ public final class Cluster implements AutoCloseable {
             throws IOException, InterruptedException {
         List<NodeProcess> nodes = new ArrayList<>();
         for (FleetNode node : fleet.nodes()) {
-            Map<String, String> environment = plan.environmentOf(node.id());
-            format(plan.distribution(), fleet, node, environment);
-            nodes.add(new NodeProcess(node, plan.launcher(node.id()), environment));
+            KafkaStorage.run(fleet.formatArguments(node));
+            nodes.add(new NodeProcess(node, plan.launcher(node.id()), plan.environmentOf(node.id())));
         }
         Cluster cluster = new Cluster(plan, nodes, controllers);
         try {
@@ -188,21 +188,6 @@ public final class Cluster implements AutoCloseable {
                 .filter(FleetNode::isVoter)
                 .map(FleetNode::id)
                 .toList();
-    }
-
-    private static void format(Path distribution, Fleet fleet, FleetNode node, Map<String, String> environment)
-            throws IOException, InterruptedException {
-        Path log = node.folder().resolve("format.log");
-        List<String> command = new ArrayList<>();
-        command.add(distribution.resolve("bin/kafka-storage.sh").toString());
-        command.addAll(fleet.formatArguments(node));
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-        builder.environment().putAll(environment);
-        int code = builder.start().waitFor();
-        if (code != 0) {
-            throw new IOException("Node " + node.id() + " could not be formatted:\n" + Files.readString(log));
-        }
     }
 
     public String bootstrap() {

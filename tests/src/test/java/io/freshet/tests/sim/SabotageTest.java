@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Breaks the product on purpose, one thing at a time, and counts the seeds until the simulator has seen it. */
+@Simulated
 class SabotageTest {
     private static final int MAX_SEEDS = 400;
 

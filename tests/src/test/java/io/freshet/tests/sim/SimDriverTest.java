@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The simulated store must know which damage is its own doing: all other damage is a violation. */
+@Simulated
 class SimDriverTest {
     private static final String KEY = "wal/0/0000000000000001/0000000000000000";
     private static final byte[] STORED = "what the store holds".getBytes(java.nio.charset.StandardCharsets.UTF_8);

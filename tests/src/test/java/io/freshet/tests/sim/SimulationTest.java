@@ -3,6 +3,7 @@ package io.freshet.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Seeds that found something, a fixed set, fresh ones for a while, and the proof that a seed is all there is to a run. */
+@Simulated
 class SimulationTest {
     private static final long FRESH_MS = Long.getLong("freshet.sim.millis", 40_000);
     private static final int FIRST_FIXED_SEED = 141;
@@ -45,7 +47,7 @@ class SimulationTest {
     }
 
     @Test
-    void fixedAndFreshSeedsViolateNothing() {
+    void fixedSeedsViolateNothing() {
         FaultCounts counts = new FaultCounts();
         long acknowledged = 0;
         try (StatePool states = new StatePool(directory)) {
@@ -54,11 +56,6 @@ class SimulationTest {
                 requireFine(outcome);
                 counts.addAll(outcome.counts());
                 acknowledged += outcome.acknowledged();
-            }
-            long endMs = System.currentTimeMillis() + FRESH_MS;
-            long seed = System.currentTimeMillis() * 1_000_003L;
-            for (; System.currentTimeMillis() < endMs; seed++) {
-                requireFine(Simulation.run(seed, Sabotage.NONE, states, null));
             }
         }
         assertThat(acknowledged).isGreaterThan(10_000);
@@ -85,6 +82,18 @@ class SimulationTest {
                         "stream opens with records of a sealed WAL"))
                 .as("kinds of faults that the fixed seeds must have met: " + counts.all())
                 .allMatch(what -> counts.of(what) > 0);
+    }
+
+    @Test
+    @Slow.Simulation
+    void freshSeedsViolateNothing() {
+        try (StatePool states = new StatePool(directory)) {
+            long endMs = System.currentTimeMillis() + FRESH_MS;
+            long seed = System.currentTimeMillis() * 1_000_003L;
+            for (; System.currentTimeMillis() < endMs; seed++) {
+                requireFine(Simulation.run(seed, Sabotage.NONE, states, null));
+            }
+        }
     }
 
     private static void requireFine(Outcome outcome) {

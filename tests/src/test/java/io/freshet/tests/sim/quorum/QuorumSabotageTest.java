@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.metadata.log.MetadataLog;
 import io.freshet.tests.sim.Outcome;
+import io.freshet.tests.sim.Simulated;
 import io.freshet.tests.sim.StatePool;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Breaks the quorum on purpose, one thing at a time, and counts the seeds until the simulator has seen it. */
+@Simulated
 class QuorumSabotageTest {
     private static final int MAX_SEEDS = 100;
 

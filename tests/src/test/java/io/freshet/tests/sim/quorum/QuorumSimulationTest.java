@@ -3,8 +3,10 @@ package io.freshet.tests.sim.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.Slow;
 import io.freshet.tests.sim.FaultCounts;
 import io.freshet.tests.sim.Outcome;
+import io.freshet.tests.sim.Simulated;
 import io.freshet.tests.sim.StatePool;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Seeds that found something, a fixed set, fresh ones for a while, and the proof that a seed is all there is to a run. */
+@Simulated
 class QuorumSimulationTest {
     private static final long FRESH_MS = Long.getLong("freshet.sim.quorum.millis", 15_000);
     private static final int FIXED_SEEDS = 25;
@@ -47,7 +50,7 @@ class QuorumSimulationTest {
     }
 
     @Test
-    void fixedAndFreshSeedsViolateNothing() {
+    void fixedSeedsViolateNothing() {
         FaultCounts counts = new FaultCounts();
         long acknowledged = 0;
         try (StatePool states = new StatePool(directory)) {
@@ -56,11 +59,6 @@ class QuorumSimulationTest {
                 requireFine(outcome);
                 counts.addAll(outcome.counts());
                 acknowledged += outcome.acknowledged();
-            }
-            long endMs = System.currentTimeMillis() + FRESH_MS;
-            long seed = System.currentTimeMillis() * 1_000_003L;
-            for (; System.currentTimeMillis() < endMs; seed++) {
-                requireFine(QuorumSimulation.run(seed, QuorumSabotage.NONE, states, null));
             }
         }
         assertThat(acknowledged).isGreaterThan(3_000);
@@ -85,6 +83,18 @@ class QuorumSimulationTest {
                 .as("kinds of faults that the fixed seeds must have met: " + counts.all())
                 .allMatch(what -> counts.of(what) > 0);
         assertThat(counts.of("leader is elected")).isGreaterThan(2 * FIXED_SEEDS);
+    }
+
+    @Test
+    @Slow.Simulation
+    void freshSeedsViolateNothing() {
+        try (StatePool states = new StatePool(directory)) {
+            long endMs = System.currentTimeMillis() + FRESH_MS;
+            long seed = System.currentTimeMillis() * 1_000_003L;
+            for (; System.currentTimeMillis() < endMs; seed++) {
+                requireFine(QuorumSimulation.run(seed, QuorumSabotage.NONE, states, null));
+            }
+        }
     }
 
     private static void requireFine(Outcome outcome) {

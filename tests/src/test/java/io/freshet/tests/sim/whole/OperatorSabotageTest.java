@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.metadata.log.MetadataLog;
 import io.freshet.tests.sim.Outcome;
 import io.freshet.tests.sim.Sabotage;
+import io.freshet.tests.sim.Simulated;
 import io.freshet.tests.sim.StatePool;
 import io.freshet.tests.sim.quorum.BelievingLog;
 import io.freshet.tests.sim.quorum.QuorumSabotage;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Switches off, one at a time, what keeps mistakes of operators from losing records, and counts the seeds until that is seen. */
+@Simulated
 class OperatorSabotageTest {
     private static final int MAX_SEEDS = 30;
 

@@ -4,6 +4,7 @@ package io.freshet.tests.sim.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.sim.Outcome;
+import io.freshet.tests.sim.Simulated;
 import io.freshet.tests.sim.StatePool;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Mistakes of operators that are refused, or do no harm. */
+@Simulated
 class OperatorSimulationTest {
     @TempDir
     Path directory;

@@ -10,6 +10,7 @@ import io.freshet.storage.read.SegmentReader;
 import io.freshet.tests.sim.Outcome;
 import io.freshet.tests.sim.Sabotage;
 import io.freshet.tests.sim.SimRandom;
+import io.freshet.tests.sim.Simulated;
 import io.freshet.tests.sim.StatePool;
 import io.freshet.tests.sim.quorum.QuorumSabotage;
 import io.freshet.wal.s3.WalCatalog;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Breaks what only the storage engine and the quorum together keep, one thing at a time, and counts the seeds until it is seen. */
+@Simulated
 class WholeSabotageTest {
     private static final int MAX_SEEDS = 60;
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.tests.sim.FaultCounts;
 import io.freshet.tests.sim.Outcome;
 import io.freshet.tests.sim.Sabotage;
+import io.freshet.tests.sim.Simulated;
 import io.freshet.tests.sim.StatePool;
 import io.freshet.tests.sim.quorum.QuorumSabotage;
 import java.io.BufferedReader;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Seeds that found something, a fixed set, and the proof that a seed is all there is to a run. */
+@Simulated
 class WholeSimulationTest {
     private static final int FIXED_SEEDS = 20;
     private static final int REPEATED_SEEDS = 2;

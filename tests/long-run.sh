@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# Runs the tests that are too long for CI, one part after the other; all parts take about four hours. Arguments select parts.
+# A failed part does not stop the others. The exit code is 1 if any part failed.
+#
+#   ecosystem   Connect, Debezium, Flink, MirrorMaker, Spark and Spring against three brokers
+#   kafka       all of Kafka's tests that apply to Freshet
+#   seeds       random seeds of all simulations for MINUTES (30) minutes
+#   kills       KILLS (100) rounds of kill -9 in each test that has such a loop
+#   faults      fault injection on five brokers for MINUTES (30) minutes
+set -euo pipefail
+cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
+all=(ecosystem kafka seeds kills faults)
+minutes=${MINUTES:-30}
+kills=${KILLS:-100}
+
+run_ecosystem() { tests/ecosystem/run.sh; }
+run_kafka() { tests/oracle/run.sh; }
+run_seeds() { bin/freshet-sim --kind all --minutes "$minutes"; }
+run_faults() { bin/freshet-check --brokers 5 --seconds $((minutes * 60)); }
+run_kills() {
+  # The tests keep every acknowledged record's position in memory. Servers run with the JVM options of a release.
+  mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
+    -Dit.test=KillNineST,WalLanesST,TablesST,WriterKillsST -Dfreshet.kill.rounds="$kills" -Dfreshet.table.kills="$kills" \
+    -Dtest.forks=1 -Dtest.jit= -Dtest.heap=12g
+}
+
+[ $# -gt 0 ] || set -- "${all[@]}"
+for part in "$@"; do
+  if ! declare -F "run_$part" >/dev/null; then
+    echo "Usage: $0 [PART...], where PART is one of: ${all[*]}" >&2
+    exit 2
+  fi
+done
+
+result=0
+summary=()
+for part in "$@"; do
+  printf '\n== %s\n' "$part"
+  began=$SECONDS
+  outcome=passed
+  "run_$part" || { outcome=FAILED; result=1; }
+  summary+=("$part: $outcome ($((SECONDS - began)) s)")
+done
+printf '\n== Summary\n'
+printf '%s\n' "${summary[@]}"
+exit "$result"
