@@ -47,7 +47,9 @@ final class Clients {
         Map<String, Object> all = new HashMap<>(shared);
         all.put("auto.offset.reset", "earliest");
         all.put("enable.auto.commit", "false");
-        all.put("fetch.max.wait.ms", "100"); // a consumer that closes or changes its assignment waits for its last fetch
+        all.put(
+                "fetch.max.wait.ms",
+                "100"); // a consumer that closes or changes its assignment waits for its last fetch
         all.putAll(settings);
         return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }

@@ -25,7 +25,10 @@ class ForeignClientsIT {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        server = FreshetProcess.start(folder.resolve("data"), "--override=storage.upload.interval.ms=1000", "--override=group.initial.rebalance.delay.ms=0");
+        server = FreshetProcess.start(
+                folder.resolve("data"),
+                "--override=storage.upload.interval.ms=1000",
+                "--override=group.initial.rebalance.delay.ms=0");
     }
 
     @AfterAll

@@ -41,7 +41,8 @@ record Listing<T>(List<T> rows, int total, int page, int pages, Map<Integer, Str
         if (order == null) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "sort=" + sort + " is invalid; valid values are " + String.join(", ", new TreeSet<>(orders.keySet())));
+                    "sort=" + sort + " is invalid; valid values are "
+                            + String.join(", ", new TreeSet<>(orders.keySet())));
         }
         Comparator<T> byName = Comparator.comparing(name);
         List<T> found = all.stream()

@@ -225,7 +225,8 @@ public final class NodeAnswers implements AutoCloseable {
                 .toList();
         if (led.size() < wanted.size()) {
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Partitions of " + topic + " have just moved to another broker; retry the request");
+                    ErrorKind.UNAVAILABLE,
+                    "Partitions of " + topic + " have just moved to another broker; retry the request");
         }
         Payloads payloads = sources.payloads.apply(topic);
         boolean isRaw = Boolean.parseBoolean(parameters.getOrDefault("raw", "false"));

@@ -101,7 +101,11 @@ final class NodeEvents implements MetadataNode.ImageListener {
                 add(ofCluster, atMs, "bad", "Broker " + id + " missed its heartbeats and its session timed out");
             }
         } else if (!before.inControlledShutdown() && now.inControlledShutdown()) {
-            add(ofCluster, atMs, "note", "Broker " + id + " is shutting down and moving its partitions to other brokers");
+            add(
+                    ofCluster,
+                    atMs,
+                    "note",
+                    "Broker " + id + " is shutting down and moving its partitions to other brokers");
         }
     }
 

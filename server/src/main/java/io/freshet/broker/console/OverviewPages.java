@@ -150,27 +150,28 @@ record OverviewPages(ClusterView view, QuorumFacts quorum, NodeEvents past, Abou
                     "bad",
                     "The metadata quorum has no reachable leader",
                     "Restart the voters. Clients can still produce and consume, but topics, groups "
-                + "and partition leaders cannot change"));
+                            + "and partition leaders cannot change"));
         }
         for (Broker broker : brokers) {
             if (broker.state.equals("down") && broker.led > 0) {
                 problems.add(new Problem(
                         "bad",
-                        "Broker " + broker.id + " is down, and " + broker.led + " partitions are offline until it returns",
+                        "Broker " + broker.id + " is down, and " + broker.led
+                                + " partitions are offline until it returns",
                         "Restart the broker with its WAL volume. The most recent records of these "
-                + "partitions are stored only in its WAL"));
+                                + "partitions are stored only in its WAL"));
             } else if (broker.state.equals("down")) {
                 problems.add(new Problem(
                         "note",
                         "Broker " + broker.id + " is down; its partitions failed over to other brokers",
                         "Restart the broker, or unregister it with bin/kafka-cluster.sh unregister "
-                + "--bootstrap-server HOST:PORT --id "
+                                + "--bootstrap-server HOST:PORT --id "
                                 + broker.id));
             }
         }
         status.silent()
-                .forEach((id, why) -> problems.add(
-                        new Problem("note", "Broker " + id + " did not report its status: " + why, "Check the broker's log")));
+                .forEach((id, why) -> problems.add(new Problem(
+                        "note", "Broker " + id + " did not report its status: " + why, "Check the broker's log")));
         status.byBroker()
                 .forEach((id, said) -> said.complaints()
                         .forEach(complaint -> problems.add(new Problem(

@@ -90,8 +90,8 @@ record RecordPages(MetadataNode metadata, Peers peers) {
         }
         throw new FreshetException(
                 ErrorKind.INVALID,
-                "partitions=" + partitions + " does not match any partition of topic " + topic.name() + ", which has partitions 0 to "
-                        + (topic.partitions().size() - 1));
+                "partitions=" + partitions + " does not match any partition of topic " + topic.name()
+                        + ", which has partitions 0 to " + (topic.partitions().size() - 1));
     }
 
     private static int leader(PartitionRegistration partition) {

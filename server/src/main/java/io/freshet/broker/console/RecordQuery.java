@@ -164,7 +164,9 @@ record RecordQuery(
                 positions.put(Integer.parseInt(entry.substring(0, colon)), Long.parseLong(entry.substring(colon + 1)));
             } catch (NumberFormatException | IndexOutOfBoundsException e) {
                 throw new FreshetException(
-                        ErrorKind.INVALID, "at=" + text + " is not a comma-separated list of partition:offset pairs", e);
+                        ErrorKind.INVALID,
+                        "at=" + text + " is not a comma-separated list of partition:offset pairs",
+                        e);
             }
         }
         return positions;

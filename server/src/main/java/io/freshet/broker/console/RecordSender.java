@@ -151,7 +151,7 @@ public final class RecordSender implements AutoCloseable {
                 ? new FreshetException(
                         ErrorKind.UNAVAILABLE,
                         "The record was not acknowledged before the timeout; check whether it was "
-                + "written before you retry (" + error.getMessage()
+                                + "written before you retry (" + error.getMessage()
                                 + ")",
                         error)
                 : new FreshetException(ErrorKind.INVALID, "The record was rejected: " + error.getMessage(), error);

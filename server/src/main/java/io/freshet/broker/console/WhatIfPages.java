@@ -103,7 +103,8 @@ record WhatIfPages(ClusterView view, QuorumFacts quorum, int nodeId, long sessio
         if (lost.isEmpty()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Specify the failed broker with lost=ID, where ID is one of " + known + ", or the failed zone with rack=NAME");
+                    "Specify the failed broker with lost=ID, where ID is one of " + known
+                            + ", or the failed zone with rack=NAME");
         }
         return lost;
     }

@@ -172,7 +172,7 @@ final class BlockTakeover implements AutoCloseable {
             long records = takeOver(member, path);
             LOG.info(
                     "Uploaded {} records from block WAL {} of broker {} (epoch {}) to the object "
-                + "store; its partitions fail over to other brokers",
+                            + "store; its partitions fail over to other brokers",
                     records,
                     path,
                     member.brokerId(),
@@ -185,7 +185,7 @@ final class BlockTakeover implements AutoCloseable {
             if (!isClosed) {
                 LOG.warn(
                         "Failed to take over block WAL {} of broker {} (epoch {}); its partitions stay "
-                + "offline until a retry succeeds: {}",
+                                + "offline until a retry succeeds: {}",
                         path,
                         member.brokerId(),
                         member.brokerEpoch(),

@@ -73,7 +73,9 @@ final class BlockWalNotes implements AutoCloseable {
                 .noteLanes(registration.brokerId, registration.brokerEpoch, lanes)
                 .whenComplete((done, error) -> {
                     if (error != null) {
-                        LOG.info("Failed to report the block WAL position to the metadata quorum: {}", error.getMessage());
+                        LOG.info(
+                                "Failed to report the block WAL position to the metadata quorum: {}",
+                                error.getMessage());
                     }
                 });
     }
@@ -93,8 +95,9 @@ final class BlockWalNotes implements AutoCloseable {
         try {
             Waiting.on("the final report of the block WAL position", LAST_NOTE_TIMEOUT, note(true));
         } catch (FreshetException e) {
-            LOG.debug("Failed to report the final block WAL position; the next startup will require "
-                + "the block WAL", e);
+            LOG.debug(
+                    "Failed to report the final block WAL position; the next startup will require " + "the block WAL",
+                    e);
         }
     }
 }

@@ -45,8 +45,8 @@ record BlockWalRefusal(Path path, LastStart last, Known known, FoundBlockWal fou
     }
 
     private String atStake() {
-        return ". " + expected() + " may contain acknowledged records that are not in the object store: " + last.atStake()
-                + ". Their end offsets are recorded only in that WAL.";
+        return ". " + expected() + " may contain acknowledged records that are not in the object store: "
+                + last.atStake() + ". Their end offsets are recorded only in that WAL.";
     }
 
     private String way(BlockWalVerdict verdict) {
@@ -60,7 +60,10 @@ record BlockWalRefusal(Path path, LastStart last, Known known, FoundBlockWal fou
         }
         return " Mount the volume, restore the file that this broker last used, or set "
                 + FreshetKeys.WAL_PATH + " to its location, and then restart the broker. To permanently discard "
-                + (isKept ? "the records that are missing from the copy" : "all records that are stored only in that WAL") + ", start the broker with "
+                + (isKept
+                        ? "the records that are missing from the copy"
+                        : "all records that are stored only in that WAL")
+                + ", start the broker with "
                 + WalKeys.WAL_BLOCK_ABANDON + "=" + String.join(",", words)
                 + " (with freshet up, use --override). The setting has no effect on later restarts";
     }

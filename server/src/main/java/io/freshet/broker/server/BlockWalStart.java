@@ -100,7 +100,7 @@ final class BlockWalStart implements AutoCloseable {
         if (known.mayHoldRecords() && givenUp.contains(known.word())) {
             LOG.warn(
                     "Discarding the records of block WAL {} as requested by {}, except those that {} "
-                + "still contains. Affected partitions: {}",
+                            + "still contains. Affected partitions: {}",
                     known.word(),
                     WalKeys.WAL_BLOCK_ABANDON,
                     path,

@@ -66,7 +66,8 @@ final class Departure {
             }
             if (!lease.isHeld()) {
                 throw new FreshetException(
-                        ErrorKind.UNAVAILABLE, what + " was abandoned because the cluster is not responding to this broker");
+                        ErrorKind.UNAVAILABLE,
+                        what + " was abandoned because the cluster is not responding to this broker");
             }
             Waiting.forAMoment(LOOK, future);
         }

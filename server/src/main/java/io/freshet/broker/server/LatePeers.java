@@ -33,8 +33,8 @@ final class LatePeers implements BrokerRequests, AutoCloseable {
         PeerRequests peers;
         synchronized (this) {
             if (isClosed) {
-                return CompletableFuture.failedFuture(
-                        new FreshetException(ErrorKind.UNAVAILABLE, "This broker is shutting down; send the request to another broker"));
+                return CompletableFuture.failedFuture(new FreshetException(
+                        ErrorKind.UNAVAILABLE, "This broker is shutting down; send the request to another broker"));
             }
             peers = opened;
             if (peers == null) {

@@ -124,7 +124,8 @@ final class MetadataWiring {
             opened.add("controller registration", registering(node)).tell();
         }
         opened.add(
-                "metadata mirror", () -> Waiting.on("the final write of the metadata mirror", FLUSH_TIMEOUT, node.flushMirror()));
+                "metadata mirror",
+                () -> Waiting.on("the final write of the metadata mirror", FLUSH_TIMEOUT, node.flushMirror()));
         return node;
     }
 

@@ -33,7 +33,9 @@ public record ObjectMirrorStore(ObjectStore store) implements MirrorStore {
                 return CompletableFuture.failedFuture(new FreshetException(
                         size < 0 ? ErrorKind.MISSING : ErrorKind.CORRUPT,
                         "Object " + key + " of the metadata mirror in " + store.describe()
-                                + (size < 0 ? " does not exist" : " has " + size + " bytes, which exceeds the maximum readable size")));
+                                + (size < 0
+                                        ? " does not exist"
+                                        : " has " + size + " bytes, which exceeds the maximum readable size")));
             }
             byte[] bytes = new byte[(int) size];
             return size == 0

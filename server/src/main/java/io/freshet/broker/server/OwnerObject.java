@@ -39,7 +39,8 @@ public record OwnerObject(Optional<StoreOwner> said, Optional<String> mirrored) 
     }
 
     private static Optional<StoreOwner> ownerOf(ObjectStore store) {
-        List<ObjectStat> found = Waiting.on("the listing of " + StoreOwner.KEY, TIMEOUT, store.list(StoreOwner.KEY, "", 1))
+        List<ObjectStat> found = Waiting.on(
+                        "the listing of " + StoreOwner.KEY, TIMEOUT, store.list(StoreOwner.KEY, "", 1))
                 .objects();
         if (found.isEmpty() || !found.get(0).key().equals(StoreOwner.KEY)) {
             return Optional.empty();
@@ -48,7 +49,8 @@ public record OwnerObject(Optional<StoreOwner> said, Optional<String> mirrored) 
         if (found.get(0).sizeBytes() > StoreOwner.MAX_BYTES) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
-                    where + " has " + found.get(0).sizeBytes() + " bytes, which is too large for an owner object; restore the object");
+                    where + " has " + found.get(0).sizeBytes()
+                            + " bytes, which is too large for an owner object; restore the object");
         }
         ByteBuffer content = ByteBuffer.allocate((int) found.get(0).sizeBytes());
         if (content.hasRemaining()) {

@@ -97,7 +97,8 @@ public record QuorumMetadata(MetadataNode node) implements StreamMetadata {
         if (states.size() != asked.size()) {
             throw new FreshetException(
                     ErrorKind.INTERNAL,
-                    "The quorum leader returned the states of " + states.size() + " objects, but the request was for " + asked.size());
+                    "The quorum leader returned the states of " + states.size() + " objects, but the request was for "
+                            + asked.size());
         }
         Set<Long> unknown = new HashSet<>();
         for (int i = 0; i < asked.size(); i++) {

@@ -76,8 +76,8 @@ final class ShareWiring {
         opened.add("share group threads", () -> Threads.stop(executor, STOP_TIMEOUT));
         this.timer = opened.add("share group timer", new OnDemand<>(this::newTimer, ShareWiring::close));
         this.coordination = opened.add("share coordinator", ShareCoordination.start(parts));
-        this.persister =
-                opened.add("share group state persister", new StatePersister(this::newPersister, coordination, executor));
+        this.persister = opened.add(
+                "share group state persister", new StatePersister(this::newPersister, coordination, executor));
     }
 
     private Persister newPersister() {

@@ -192,7 +192,7 @@ final class StoreAdmission {
     private StoreMark inherit(String clusterId) {
         LOG.info(
                 "{} now belongs to cluster {}, whose metadata was rebuilt from the object store; "
-                + "the previous owner was cluster {}",
+                        + "the previous owner was cluster {}",
                 opened.store().describe(),
                 clusterId,
                 owner.clusterId().orElse(""));
@@ -220,7 +220,7 @@ final class StoreAdmission {
                         ErrorKind.UNAVAILABLE,
                         StoreOwner.KEY + " in " + opened.store().describe()
                                 + " was deleted during startup; find out what deletes it, and then restart the "
-                + "broker"));
+                                + "broker"));
         if (!winner.clusterId().equals(cluster.clusterId())) {
             throw refusal.another(cluster.clusterId(), winner.clusterId(), directory());
         }

@@ -31,13 +31,15 @@ record StoreRefusal(String uri, String store) {
                 + ". Two clusters that share an object store destroy each other's objects. Give "
                 + "this cluster its own bucket, prefix or directory (" + FreshetKeys.STORAGE_URI
                 + "), or correct the metadata directory. If cluster "
-                + owner + " no longer exists, transfer ownership of its object store: " + claim(clusterId) + " --from " + owner);
+                + owner + " no longer exists, transfer ownership of its object store: " + claim(clusterId) + " --from "
+                + owner);
     }
 
     FreshetException oldMirror(String mirrored, String owner) {
-        return refused(
-                "The object store " + store + " belongs to cluster " + owner + ", but its metadata mirror belongs to the previous owner, cluster " + mirrored
-                        + ". Nothing was restored. Start with the metadata directory of cluster " + owner + ", or rebuild its metadata: bin/freshet storage fsck --rebuild");
+        return refused("The object store " + store + " belongs to cluster " + owner
+                + ", but its metadata mirror belongs to the previous owner, cluster " + mirrored
+                + ". Nothing was restored. Start with the metadata directory of cluster " + owner
+                + ", or rebuild its metadata: bin/freshet storage fsck --rebuild");
     }
 
     FreshetException ownedButUnformatted(String owner, Path directory) {
@@ -51,13 +53,14 @@ record StoreRefusal(String uri, String store) {
     }
 
     FreshetException usedButUnformatted(String key, Path directory) {
-        return refused("The object store " + store + " contains objects of another cluster (" + key + "), but directory "
-                + directory
-                + " is not formatted. Correct the metadata directory. For a new cluster, use a "
-                + "separate bucket, prefix or directory ("
-                + FreshetKeys.STORAGE_URI
-                + "). If the metadata of these objects is lost, rebuild it: bin/freshet storage "
-                + "fsck --rebuild");
+        return refused(
+                "The object store " + store + " contains objects of another cluster (" + key + "), but directory "
+                        + directory
+                        + " is not formatted. Correct the metadata directory. For a new cluster, use a "
+                        + "separate bucket, prefix or directory ("
+                        + FreshetKeys.STORAGE_URI
+                        + "). If the metadata of these objects is lost, rebuild it: bin/freshet storage "
+                        + "fsck --rebuild");
     }
 
     /**
@@ -79,15 +82,17 @@ record StoreRefusal(String uri, String store) {
                 ? "continue without them: " + claim(clusterId) + " --accept-loss "
                         + lookedUp.get(lookedUp.size() - 1).objectId()
                 : "create a new cluster from the remaining data: bin/freshet storage fsck "
-                + "--rebuild --accept-loss --bucket '"
+                        + "--rebuild --accept-loss --bucket '"
                         + uri + "' --data NEW_DIRECTORY";
-        return refused("The object store " + store + " does not match the metadata of cluster " + clusterId + ": of the "
-                + lookedUp.size() + " newest objects that the metadata references, " + missing.size() + " are missing (IDs "
-                + missing + concerned
-                + "). The volume may not be mounted, or this may be a different bucket or an older "
-                + "copy. Restore the object store that contains these objects; nothing was written "
-                + "to this one. If they are permanently lost, "
-                + wayOut);
+        return refused(
+                "The object store " + store + " does not match the metadata of cluster " + clusterId + ": of the "
+                        + lookedUp.size() + " newest objects that the metadata references, " + missing.size()
+                        + " are missing (IDs "
+                        + missing + concerned
+                        + "). The volume may not be mounted, or this may be a different bucket or an older "
+                        + "copy. Restore the object store that contains these objects; nothing was written "
+                        + "to this one. If they are permanently lost, "
+                        + wayOut);
     }
 
     FreshetException strangers(String clusterId, String key) {

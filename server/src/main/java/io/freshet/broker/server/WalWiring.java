@@ -113,7 +113,7 @@ final class WalWiring {
         if (!settings.runs(lane)) {
             LOG.info(
                     "WAL lane {} is not listed in {}, but {}. Opening it only to recover its "
-                + "records; no topic writes to it",
+                            + "records; no topic writes to it",
                     lane,
                     WalKeys.WAL_LANES,
                     why);

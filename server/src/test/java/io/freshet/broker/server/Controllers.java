@@ -211,7 +211,8 @@ final class Controllers implements AutoCloseable {
         List<Thread> closing =
                 all.stream().map(server -> new Thread(server::close)).toList();
         closing.forEach(Thread::start);
-        // The last leader waits five seconds for a successor that cannot be elected; advancing the clock ends that wait.
+        // The last leader waits five seconds for a successor that cannot be elected; advancing the clock ends that
+        // wait.
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(() -> {
             clock.jump(2_000);
             return closing.stream().noneMatch(Thread::isAlive);
