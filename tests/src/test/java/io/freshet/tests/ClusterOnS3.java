@@ -27,7 +27,7 @@ import org.awaitility.Awaitility;
 final class ClusterOnS3 implements AutoCloseable {
     private static final String BUCKET = "cluster";
     private static final Pattern FENCED =
-            Pattern.compile("Broker (\\d+), epoch \\d+, was not heard of for \\d+ ms; it is fenced");
+            Pattern.compile("Fencing broker (\\d+), epoch \\d+: no heartbeat received for \\d+ ms");
 
     private final S3Server s3;
     private final Cluster cluster;

@@ -103,7 +103,7 @@ class ClusterTablesIT {
         assertThatThrownBy(() -> clients.createTopic("bad", 2, Map.of("table.brokers", "b4")))
                 .cause()
                 .isInstanceOf(InvalidConfigurationException.class)
-                .hasMessageContaining("give ids of brokers");
+                .hasMessageContaining("expected a list of broker ids");
         clients.createTopic("orders", 2, AS_TEXT);
         Map<String, String> halting = new HashMap<>(AS_TEXT);
         halting.put("table.errors", "halt");

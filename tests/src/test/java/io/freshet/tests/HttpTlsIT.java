@@ -243,7 +243,7 @@ class HttpTlsIT {
     void whatCannotWorkIsRefused() {
         assertThatThrownBy(() -> open(Map.of()))
                 .isInstanceOf(FreshetException.class)
-                .hasMessageContaining("set ssl.keystore.location, or listener.name.http.ssl.keystore.location");
+                .hasMessageContaining("Set ssl.keystore.location or listener.name.http.ssl.keystore.location");
         Map<String, String> wrongPassword = keys("PKCS12", good);
         wrongPassword.put(PREFIX + "ssl.keystore.password", "wrong");
         assertThatThrownBy(() -> open(wrongPassword)).hasMessageContaining("Check ssl.keystore.location");

@@ -49,7 +49,7 @@ class StartStopST {
         try (FreshetProcess server =
                 FreshetProcess.startBy(List.of("env", "--default-signal=INT"), data(), Map.of(), small())) {
             Command second = up(data());
-            assertRefused(second, "is in use by another process; stop that one first");
+            assertRefused(second, "is in use by another process; stop that process first");
 
             Command samePort = up(folder.resolve("other"), "--port", Integer.toString(server.port()));
             assertRefused(samePort, "cannot bind localhost:" + server.port());
@@ -86,9 +86,9 @@ class StartStopST {
         assertRefused(
                 refused,
                 "The WAL " + wal + " needs ",
-                " more bytes, which could not all be written (java.io.IOException: File too large)",
-                " free at first",
-                "free some space, raise this user's quota or limit of file sizes, put the WAL elsewhere, or configure a smaller one");
+                " more bytes, but writing them failed (java.io.IOException: File too large)",
+                " bytes free before",
+                "free some space, raise this user's quota or file size limit, move the WAL, or configure a smaller one");
         assertThat(wal).doesNotExist();
         try (FreshetProcess server = FreshetProcess.startBy(limited(40), data(), Map.of(), "--wal", "s3")) {
             assertThat(server.stop()).as("a lane that needs no such file").isEqualTo(143);
@@ -107,7 +107,7 @@ class StartStopST {
                 refused,
                 "The WAL " + data().resolve("wal/block.wal") + " needs " + wanted + " more bytes",
                 "its file system has only ",
-                " free: free some space, put the WAL elsewhere, or configure a smaller one");
+                " bytes free: free some space, move the WAL, or configure a smaller one");
         assertThat(data().resolve("wal/block.wal")).doesNotExist();
     }
 
@@ -133,7 +133,7 @@ class StartStopST {
                 assertThatThrownBy(() -> sent.get(sent.size() - 1).get()).isInstanceOf(ExecutionException.class);
             }
             assertThat(server.isAlive()).isTrue();
-            assertThat(Files.readString(server.errors())).contains("nothing more is acknowledged on it");
+            assertThat(Files.readString(server.errors())).contains("it acknowledges no further writes");
         }
         try (FreshetProcess server = FreshetProcess.start(data(), small())) {
             assertThat(server.stop()).isEqualTo(143);

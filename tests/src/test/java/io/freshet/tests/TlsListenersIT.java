@@ -218,14 +218,14 @@ class TlsListenersIT {
         values.put("listeners", "SSL://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
         values.put("listener.security.protocol.map", "SSL:SSL,CONTROLLER:PLAINTEXT");
         values.put("security.inter.broker.protocol", "SSL");
-        assertStartFails(values, "no certificate: set ssl.keystore.location");
+        assertStartFails(values, "no certificate. Set ssl.keystore.location");
         store(values, "", "PKCS12", folder.resolve("nowhere.p12"));
         assertStartFails(values, "nowhere.p12");
         store(values, "", "PKCS12", folder.resolve("keys/ca.p12"));
         values.put("ssl.keystore.password", "not-the-secret");
         assertStartFails(values, "password was incorrect");
         store(values, "", "JKS", certificates.trusted());
-        assertStartFails(values, "a PEM file needs ssl.keystore.type=PEM");
+        assertStartFails(values, "a PEM file requires ssl.keystore.type=PEM");
     }
 
     private static void assertStartFails(Map<String, String> values, String message) {

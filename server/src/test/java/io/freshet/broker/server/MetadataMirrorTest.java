@@ -115,7 +115,7 @@ class MetadataMirrorTest extends MirroredNodes {
             faults.always(Op.CREATE, Fault.of(Effect.LOST_REQUEST));
             CompletableFuture<CreateTopicsResponseData> waiting = node.createTopic("waiting");
             await().until(() -> node.quorum().controller().reserveObjectIds(1).isCompletedExceptionally());
-            refused(node::reserveId, ErrorKind.UNAVAILABLE, "has not taken meta/");
+            refused(node::reserveId, ErrorKind.UNAVAILABLE, "has not accepted meta/");
             assertThat(waiting).isNotDone();
             assertThat(node.topics()).containsExactly("there");
             assertThat(told.get(told.size() - 1)).containsExactly("there");
@@ -145,7 +145,7 @@ class MetadataMirrorTest extends MirroredNodes {
         refused(
                 () -> cluster.start(directory("a"), MirrorMode.SYNC, Faults.none()),
                 ErrorKind.FENCED,
-                "written last by a process of another directory");
+                "last written by a process with a directory other than");
         try (Node next = cluster.start(directory("b"), MirrorMode.SYNC, Faults.none())) {
             assertThat(next.topics()).containsExactlyInAnyOrder("shared", "kept");
         }

@@ -85,7 +85,7 @@ class MirrorRestoreTest extends MirroredNodes {
             refused(
                     () -> cluster.start(directory("b"), MirrorMode.SYNC, Faults.none()),
                     ErrorKind.FENCED,
-                    "another directory");
+                    "a directory other than");
             first.topic("second");
         }
     }
@@ -100,14 +100,14 @@ class MirrorRestoreTest extends MirroredNodes {
         refused(
                 () -> cluster.start(directory("backup"), MirrorMode.SYNC, Faults.none()),
                 ErrorKind.FENCED,
-                "the directory is an old copy");
+                "the directory is a stale copy");
         try (Node node = cluster.start(directory("a"), MirrorMode.SYNC, Faults.none())) {
             node.topic("newer");
         }
         refused(
                 () -> cluster.start(directory("backup"), MirrorMode.SYNC, Faults.none()),
                 ErrorKind.FENCED,
-                "Move it away|move ");
+                "Move it aside|move ");
     }
 
     @Test
@@ -157,7 +157,7 @@ class MirrorRestoreTest extends MirroredNodes {
         refused(
                 () -> cluster.restore(cluster.store(Faults.none()), directory("b")),
                 ErrorKind.CORRUPT,
-                "lacks the records from offset");
+                "is missing the records from offset");
         cluster.overwrite(damaged, good);
         try (Node node = cluster.start(directory("b"), MirrorMode.SYNC, Faults.none())) {
             assertThat(node.topics()).hasSize(5);
@@ -173,7 +173,7 @@ class MirrorRestoreTest extends MirroredNodes {
         refused(
                 () -> cluster.start(directory("other"), MirrorMode.ASYNC, Faults.none()),
                 ErrorKind.INVALID,
-                "Two clusters must not share a bucket");
+                "Two clusters can share a bucket only with separate prefixes");
         Files.delete(directory("a").resolve("meta.properties"));
         refused(
                 () -> cluster.restore(cluster.store(Faults.none()), directory("a")),
@@ -274,6 +274,6 @@ class MirrorRestoreTest extends MirroredNodes {
         refused(
                 () -> cluster.start(directory("backup"), MirrorMode.SYNC, Faults.none()),
                 ErrorKind.FENCED,
-                "where the metadata directory has another one");
+                "but the metadata directory has a different record");
     }
 }
