@@ -72,6 +72,10 @@ class StreamStorageOnBlockWalTest {
     }
 
     private void open() {
+        open(500);
+    }
+
+    private void open(long uploadIntervalMs) {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         reader = new ObjectSegmentReader(
                 new IndexCache(store, 16 << 20, 64 << 10, meters),
@@ -79,7 +83,7 @@ class StreamStorageOnBlockWalTest {
                 clock,
                 4);
         StorageConfig config = StorageConfig.defaults()
-                .withUpload(1 << 20, 500)
+                .withUpload(1 << 20, uploadIntervalMs)
                 .withTailCacheBytes(WAL_BYTES)
                 .withObjects(4 << 20, 1 << 20, 64 << 10);
         storage = StreamStorage.open(
@@ -218,6 +222,10 @@ class StreamStorageOnBlockWalTest {
 
     @Test
     void opensAThousandStreamsInTime() throws Exception {
+        // The second batch of each stream must stay in the WAL, however slow the machine is.
+        long uploadIntervalMs = TimeUnit.HOURS.toMillis(1);
+        close();
+        open(uploadIntervalMs);
         List<Owner> owners = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
             metadata.createStream(i, BROKER_ID, 1);
@@ -229,7 +237,7 @@ class StreamStorageOnBlockWalTest {
         owners.forEach(owner -> owner.append(ledger, 200));
         close();
         long start = System.nanoTime();
-        open();
+        open(uploadIntervalMs);
         List<CompletableFuture<StreamLog>> opening = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
             opening.add(storage.open(i, metadata.moveStream(i, BROKER_ID), owners.get(i)));
