@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.freshet.broker.server.WalDevices;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -26,15 +25,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A broker starts only with the block WAL that it used last. The servers here are stopped by copying their folder while they run: the
- * copy is what a crash leaves, with records that no object holds.
+ * A broker starts only with the block WAL that it used last. These tests simulate a crash by copying the directory of a running
+ * server, so the copy's WAL contains records that have not been uploaded.
  */
 @Timeout(120)
 class OwnBlockWalIT {
     private static final TopicPartition HELLO = new TopicPartition("hello", 0);
     private static final Pattern WORD = Pattern.compile("wal\\.block\\.abandon=(\\S+) ");
 
-    /** Nothing leaves the WAL but by a clean stop. */
+    /** Records are uploaded only during a graceful shutdown. */
     private static final Map<String, String> SLOW_UPLOADS = Map.of("storage.upload.interval.ms", "3600000");
 
     @TempDir
@@ -80,7 +79,7 @@ class OwnBlockWalIT {
         new Clients(server.bootstrap()).createTopic(HELLO.topic(), 1, Map.of());
     }
 
-    /** What a crash leaves of a new server that took {@code records}. */
+    /** Returns the crash image of a new server that has acknowledged {@code records}. */
     private Path crashed(String name, int records) throws Exception {
         Path image = newFolder(name + "-crashed");
         try (SmallServer server = start(newFolder(name))) {
@@ -91,7 +90,7 @@ class OwnBlockWalIT {
         return image;
     }
 
-    /** Why the start is refused. */
+    /** Returns the message with which startup fails. */
     private static String refusal(Path data, String... more) {
         FreshetException refusal = catchThrowableOfType(
                 FreshetException.class, () -> start(data, more).close());
@@ -193,16 +192,16 @@ class OwnBlockWalIT {
 
     @Test
     void whatTheFirstReleaseLeftOpensWholeAndIsProtectedFromThenOn() throws Exception {
-        Path released = release();
-        Path data = released.resolve("data");
+        ReleasedSample released = ReleasedSample.unpack("45a004d", folder);
+        Path data = released.directory().resolve("data");
         Path image = newFolder("released-crashed");
-        String[] settings = {"cache.tail.bytes", Integer.toString(256 << 20)};
+        String[] settings = {"cache.tail.bytes", Integer.toString(256 << 20), "log.retention.ms", "-1"};
         try (SmallServer server = start(data, settings)) {
-            for (String line : Files.readAllLines(released.resolve("ends.txt"))) {
-                String[] fields = line.split(":");
-                assertThat(end(server, new TopicPartition(fields[0], Integer.parseInt(fields[1]))))
-                        .as(line)
-                        .isEqualTo(Long.parseLong(fields[2]));
+            for (Map.Entry<TopicPartition, Long> expected :
+                    released.offsets("ends.txt").entrySet()) {
+                assertThat(end(server, expected.getKey()))
+                        .as("%s", expected.getKey())
+                        .isEqualTo(expected.getValue());
             }
             createHello(server);
             produce(server, 5);
@@ -210,17 +209,5 @@ class OwnBlockWalIT {
         }
         Files.delete(wal(image));
         assertThat(refusal(image, settings)).contains("hello-0 from offset 0");
-    }
-
-    private Path release() throws IOException, InterruptedException {
-        Path archive = newFolder("released.tar.xz");
-        try (var stored = OwnBlockWalIT.class.getResourceAsStream("/released/45a004d.tar.xz")) {
-            Files.copy(java.util.Objects.requireNonNull(stored), archive);
-        }
-        Path target = Files.createDirectory(newFolder("released"));
-        Command unpacked = Command.exec(
-                60, Map.of(), java.util.List.of("tar", "xJf", archive.toString(), "-C", target.toString()));
-        assertThat(unpacked.code()).as(unpacked.errors()).isZero();
-        return target;
     }
 }
