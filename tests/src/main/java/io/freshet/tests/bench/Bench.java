@@ -58,15 +58,20 @@ public final class Bench {
         this.catchUpBytes = catchUpBytes;
     }
 
-    /** Arguments: freshet home, kafka lib folder, work folder, rounds, seconds, catch-up MiB, loads and servers (comma lists, or all). */
+    /** Arguments: distribution, Kafka's jars, working directory, rounds, seconds, catch-up MiB, and lists of loads, servers and overrides. */
     public static void main(String[] arguments) throws Exception {
-        if (arguments.length != 8) {
+        if (arguments.length != 9) {
             throw new IllegalArgumentException("Run tests/bench/run.sh");
         }
         Path work = Path.of(arguments[2]);
         Files.createDirectories(work);
         Launcher launcher = new Launcher(
-                Path.of(arguments[0]), Path.of(arguments[1]), work, TlsAccess.create(work), ServerProcess.freePort());
+                Path.of(arguments[0]),
+                Path.of(arguments[1]),
+                work,
+                TlsAccess.create(work),
+                ServerProcess.freePort(),
+                arguments[8].isEmpty() ? List.of() : List.of(arguments[8].split(",", -1)));
         Bench bench = new Bench(
                 launcher,
                 Integer.parseInt(arguments[3]),
@@ -261,7 +266,8 @@ public final class Bench {
     }
 
     /** Starts either server on a data folder of its own. */
-    private record Launcher(Path freshetHome, Path kafkaLib, Path work, TlsAccess tls, int tlsPort) {
+    private record Launcher(
+            Path freshetHome, Path kafkaLib, Path work, TlsAccess tls, int tlsPort, List<String> overrides) {
         /** How clients reach the listener with TLS of the server that runs. */
         Map<String, String> overTls() {
             Map<String, String> access = new LinkedHashMap<>(tls.client());
@@ -286,6 +292,7 @@ public final class Bench {
             settings.put("listeners", listeners(port, 0));
             settings.put("listener.security.protocol.map", PROTOCOLS);
             settings.forEach((key, value) -> command.addAll(List.of("--override", key + "=" + value)));
+            overrides.forEach(each -> command.addAll(List.of("--override", each)));
             return ServerProcess.start("freshet", command, Map.of(), work.resolve("freshet.log"), port);
         }
 
@@ -297,69 +304,14 @@ public final class Bench {
         private ServerProcess startKafka() throws IOException, InterruptedException {
             int port = ServerProcess.freePort();
             int controllerPort = ServerProcess.freePort();
-            Path properties = work.resolve("kafka.properties");
-            List<String> lines = new ArrayList<>(List.of(
-                    "process.roles=broker,controller",
-                    "node.id=1",
-                    "listeners=" + listeners(port, controllerPort),
-                    "listener.security.protocol.map=" + PROTOCOLS,
-                    "controller.quorum.bootstrap.servers=127.0.0.1:" + controllerPort,
-                    "controller.listener.names=CONTROLLER",
-                    "log.dirs=" + work.resolve("kafka"),
-                    "offsets.topic.replication.factor=1",
-                    "transaction.state.log.replication.factor=1",
-                    "transaction.state.log.min.isr=1",
-                    "share.coordinator.state.topic.replication.factor=1",
-                    "share.coordinator.state.topic.min.isr=1"));
-            tls.server().forEach((key, value) -> lines.add(key + "=" + value));
-            Files.write(properties, lines);
-            Path log = work.resolve("kafka.log");
-            Process format = new ProcessBuilder(java(
-                            "-Xmx256m",
-                            "kafka.tools.StorageTool",
-                            "format",
-                            "--standalone",
-                            "-t",
-                            "MkU3OEVBNTcwNTJENDM2Qk",
-                            "-c",
-                            properties.toString()))
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
-            if (format.waitFor() != 0) {
-                throw new IOException("Kafka's directory could not be formatted; see " + log);
-            }
-            // the flags of Kafka's own start script
-            List<String> command = java(
-                    "-Xms1g",
-                    "-Xmx2g",
-                    "-server",
-                    "-XX:+UseG1GC",
-                    "-XX:MaxGCPauseMillis=20",
-                    "-XX:InitiatingHeapOccupancyPercent=35",
-                    "-XX:+ExplicitGCInvokesConcurrent",
-                    "kafka.Kafka",
-                    properties.toString());
-            return ServerProcess.start("kafka", command, Map.of(), log, port);
-        }
-
-        private List<String> java(String... arguments) {
-            List<String> command = new ArrayList<>();
-            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            command.add("-cp");
-            command.add(kafkaLib + "/*");
-            command.addAll(Arrays.asList(arguments));
-            return command;
+            Map<String, String> settings = new LinkedHashMap<>(tls.server());
+            settings.put("listeners", listeners(port, controllerPort));
+            settings.put("listener.security.protocol.map", PROTOCOLS);
+            return new KafkaServer(kafkaLib, "2g").start(work, port, controllerPort, settings);
         }
 
         void clean(String kind) throws IOException {
-            Path folder = work.resolve(kind);
-            try (var paths = Files.walk(folder)) {
-                for (Path path :
-                        paths.sorted(java.util.Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
+            Commands.delete(work.resolve(kind));
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench.cluster;
 
+import io.freshet.tests.bench.Commands;
 import io.freshet.tests.bench.WriteClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,19 +18,22 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Adds a broker to a cluster of three and gives it half or all of the partitions of a filled topic; kills one of three brokers. Freshet and
- * Apache Kafka in turn, with the same clients. Prints both and their ratios; it is a measurement, never a gate.
+ * Kills one of three brokers, then adds a fourth and moves half or all of the partitions of a filled topic to it. Runs Freshet and
+ * Apache Kafka with the same clients and prints their figures and ratios.
  *
- * <p>Arguments: the unpacked distribution, a folder with Kafka's jars, a folder to work in, GiB and partitions of the filled topic, rounds of kills, servers
- * ({@code all} or a comma list of {@code kafka}, {@code freshet}), Kafka's session timeout in ms (0: its own), what moves ({@code half} or {@code all}).
+ * <p>Arguments: the unpacked distribution, the directory with Kafka's jars, a working directory, the GiB and partitions of the filled
+ * topic, the number of kills, the servers ({@code all} or a list of {@code kafka}, {@code freshet}), Kafka's session timeout in ms (0 for
+ * its default), and the partitions to move ({@code half} or {@code all}).
  */
 public final class ClusterBench {
+    public static final String LAST_PARTITION_MS = "kill -9 until the last partition accepts writes, ms";
+    public static final String HALF_MOVED_SECONDS = "time to move half of the partitions, s";
+
     private static final String TOPIC = "filled";
     private static final String KILLED = "killed";
     private static final int KILLED_PARTITIONS = 99;
@@ -47,7 +50,8 @@ public final class ClusterBench {
     private final boolean movesAll;
     private final Map<String, Map<String, Double>> figures = new LinkedHashMap<>();
 
-    private ClusterBench(double gib, int partitions, int rounds, boolean movesAll) {
+    /** {@code gib} and {@code partitions} describe the topic that is moved; {@code rounds} is the number of broker failures. */
+    public ClusterBench(double gib, int partitions, int rounds, boolean movesAll) {
         this.gib = gib;
         this.partitions = partitions;
         this.rounds = rounds;
@@ -71,16 +75,33 @@ public final class ClusterBench {
                         : new FreshetNodes(
                                 Path.of(arguments[0]).toAbsolutePath(),
                                 folder,
-                                "-Xms256m -Xmx512m -XX:MaxDirectMemorySize=512m")) {
+                                Map.of(),
+                                Map.of("KAFKA_HEAP_OPTS", "-Xms256m -Xmx512m -XX:MaxDirectMemorySize=512m"))) {
                     bench.measure(nodes);
                 }
-                delete(folder);
+                Commands.delete(folder);
             }
         }
         bench.report();
     }
 
-    private void measure(Nodes nodes) throws Exception {
+    /** Measures Apache Kafka with its default heap and settings, and returns the figures by name. */
+    public Map<String, Double> measureKafka(Path libraries, Path folder) throws Exception {
+        try (Nodes nodes = new KafkaNodes(libraries, folder, "-Xms1g -Xmx1g", 0)) {
+            return measure(nodes);
+        }
+    }
+
+    /** Measures Freshet with the given settings and environment variables, and returns the figures by name. */
+    public Map<String, Double> measureFreshet(
+            Path distribution, Path folder, Map<String, String> settings, Map<String, String> environment)
+            throws Exception {
+        try (Nodes nodes = new FreshetNodes(distribution, folder, settings, environment)) {
+            return measure(nodes);
+        }
+    }
+
+    private Map<String, Double> measure(Nodes nodes) throws Exception {
         for (int id = 1; id <= Nodes.VOTERS; id++) {
             nodes.start(id);
         }
@@ -91,6 +112,9 @@ public final class ClusterBench {
             }
             expand(nodes, admin);
         }
+        Map<String, Double> results = new LinkedHashMap<>();
+        figures.forEach((figure, byKind) -> results.put(figure, byKind.getOrDefault(nodes.kind(), Double.NaN)));
+        return results;
     }
 
     private void kill(Nodes nodes, ClusterAdmin admin) throws Exception {
@@ -122,8 +146,8 @@ public final class ClusterBench {
             admin.awaitBrokers(Nodes.VOTERS);
             admin.awaitPreferred(KILLED);
         }
-        note(nodes, "kill -9: median partition takes no writes, ms", middle(median));
-        note(nodes, "kill -9: last partition takes no writes, ms", middle(worst));
+        note(nodes, "kill -9 until the median partition accepts writes, ms", middle(median));
+        note(nodes, LAST_PARTITION_MS, middle(worst));
     }
 
     private static int leaderOf(int partition) {
@@ -151,11 +175,11 @@ public final class ClusterBench {
             clock.awaitAll();
             clock.mark();
             Thread.sleep(CALM.toMillis());
-            note(nodes, "write p99 before, ms", clock.latencyMs(99));
+            note(nodes, "produce p99 before the move, ms", clock.latencyMs(99));
             long begin = System.nanoTime();
             nodes.start(Nodes.COUNT);
             admin.awaitBrokers(Nodes.COUNT);
-            note(nodes, "a new broker has joined, s", secondsSince(begin));
+            note(nodes, "time for a new broker to join, s", secondsSince(begin));
             double before = mibIn(nodes.folder(Nodes.COUNT));
             List<Integer> moved = IntStream.range(0, partitions)
                     .filter(i -> movesAll || i % 2 == 0)
@@ -164,14 +188,11 @@ public final class ClusterBench {
             clock.mark();
             long moving = System.nanoTime();
             admin.moveTo(TOPIC, moved, Nodes.COUNT);
-            note(
-                    nodes,
-                    movesAll ? "all partitions have moved, s" : "half of the partitions have moved, s",
-                    secondsSince(moving));
+            note(nodes, movesAll ? "time to move all partitions, s" : HALF_MOVED_SECONDS, secondsSince(moving));
             clock.awaitAll();
-            note(nodes, "write p99 meanwhile, ms", clock.latencyMs(99));
-            note(nodes, "longest write meanwhile, ms", clock.latencyMs(100));
-            note(nodes, "MiB that the new broker's disk took", mibIn(nodes.folder(Nodes.COUNT)) - before);
+            note(nodes, "produce p99 during the move, ms", clock.latencyMs(99));
+            note(nodes, "maximum produce latency during the move, ms", clock.latencyMs(100));
+            note(nodes, "data copied to the new broker's disk, MiB", mibIn(nodes.folder(Nodes.COUNT)) - before);
         }
     }
 
@@ -247,13 +268,5 @@ public final class ClusterBench {
                 .start();
         String answer = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return Long.parseLong(answer.split("\\s", 2)[0]) / 1024.0;
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> paths = Files.walk(folder)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

@@ -4,22 +4,29 @@ package io.freshet.tests.bench.cluster;
 import io.freshet.cli.fleet.Fleet;
 import io.freshet.cli.fleet.FleetNode;
 import io.freshet.cli.fleet.NodeProcess;
+import io.freshet.tests.bench.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Freshet as {@code freshet up --brokers 4} runs it, but that nodes are started one by one and partitions move only when asked. */
+/** The nodes of {@code freshet up --brokers 4}, except that they are started individually and automatic balancing is disabled. */
 final class FreshetNodes implements Nodes {
     private final Fleet fleet;
     private final List<NodeProcess> processes = new ArrayList<>();
 
-    FreshetNodes(Path distribution, Path folder, String heap) throws IOException, InterruptedException {
-        this.fleet = Fleet.create(folder, COUNT, 0, Map.of("balance.enabled", "false"));
-        Map<String, String> environment = Map.of(
-                "JAVA_HOME", System.getProperty("java.home"), "KAFKA_HEAP_OPTS", heap, "LOG_DIR", folder.toString());
+    /** Formats the nodes' directories. {@code overrides} and {@code variables} apply to all nodes. */
+    FreshetNodes(Path distribution, Path folder, Map<String, String> overrides, Map<String, String> variables)
+            throws IOException, InterruptedException {
+        Map<String, String> settings = new HashMap<>(overrides);
+        settings.put("balance.enabled", "false");
+        this.fleet = Fleet.create(folder, COUNT, 0, settings);
+        Map<String, String> environment = new HashMap<>(variables);
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("LOG_DIR", folder.toString());
         for (FleetNode node : fleet.nodes()) {
             List<String> format = new ArrayList<>();
             format.add(distribution.resolve("bin/kafka-storage.sh").toString());

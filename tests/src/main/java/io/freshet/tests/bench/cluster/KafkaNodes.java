@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench.cluster;
 
+import io.freshet.tests.bench.Commands;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
