@@ -30,18 +30,24 @@ import picocli.CommandLine.Option;
 /** {@code freshet balance}: how even the brokers are, what would move, and whether anything may. */
 @Command(
         name = "balance",
-        description = "Shows how even the brokers' loads are and which partitions would move, or pauses balancing.",
+        description = "Shows the load of each broker and the planned partition moves, or pauses and resumes balancing.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class BalanceCommand implements Callable<Integer> {
     @Mixin
     Printing print;
 
-    @Option(names = "--http", paramLabel = "HOST:PORT", description = "HTTP listener of any broker (localhost:8080).")
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            description = "The HTTP listener of any broker (default: localhost:8080).")
     @Nullable
     String http;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Ask a broker of freshet up --brokers N --data DIR.")
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Connect to the local cluster started by freshet up --brokers N --data DIR.")
     @Nullable
     Path data;
 
@@ -52,14 +58,15 @@ final class BalanceCommand implements Callable<Integer> {
     @Option(
             names = "--bootstrap-server",
             paramLabel = "HOST:PORT",
-            description = "With --pause and --resume: a broker for Kafka clients (the one asked, unless given).")
+            description = "The Kafka listener to connect to for --pause and --resume (default: that of the broker at"
+                    + " --http).")
     @Nullable
     String bootstrap;
 
     @Option(
             names = "--command-config",
             paramLabel = "FILE",
-            description = "Properties of a Kafka client; its user and password log in at --http, too.")
+            description = "A Kafka client properties file. Its username and password are also used for --http.")
     @Nullable
     Path commandConfig;
 
@@ -68,16 +75,20 @@ final class BalanceCommand implements Callable<Integer> {
 
     /** One of these; a summary if none is given. */
     static final class What {
-        @Option(names = "--explain", description = "Loads, moves with their reasons, and what holds moves back.")
+        @Option(
+                names = "--explain",
+                description = "Show the loads, the planned moves with their reasons, and what is delaying moves.")
         boolean explain;
 
-        @Option(names = "--dry-run", description = "The moves that would make the cluster even. Nothing moves.")
+        @Option(
+                names = "--dry-run",
+                description = "Show the moves that would balance the cluster, without moving anything.")
         boolean dryRun;
 
-        @Option(names = "--pause", description = "No partition moves until --resume.")
+        @Option(names = "--pause", description = "Pause balancing until --resume.")
         boolean pause;
 
-        @Option(names = "--resume", description = "Partitions move again.")
+        @Option(names = "--resume", description = "Resume balancing.")
         boolean resume;
     }
 
@@ -89,7 +100,10 @@ final class BalanceCommand implements Callable<Integer> {
             setEnabled(
                     asked.resume,
                     bootstrap == null ? page.as(BalancePages.Balance.class).bootstrap() : bootstrap);
-            print.always(asked.resume ? "Balancing goes on" : "Balancing is paused: no partition moves by itself");
+            print.always(
+                    asked.resume
+                            ? "Balancing is resumed"
+                            : "Balancing is paused: partitions are not moved automatically");
         } else {
             BalanceText.lines(page.as(BalancePages.Balance.class), asked.explain, asked.dryRun)
                     .forEach(print::text);
@@ -114,13 +128,14 @@ final class BalanceCommand implements Callable<Integer> {
         } catch (ExecutionException | TimeoutException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "The broker at " + server + " did not set " + BalanceSettings.ENABLED + "=" + isEnabled + ": "
+                    "The broker at " + server + " failed to set " + BalanceSettings.ENABLED + "=" + isEnabled + ": "
                             + (e.getCause() == null ? e : e.getCause()).getMessage()
-                            + "; name another one with --bootstrap-server",
+                            + "; specify another broker with --bootstrap-server",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while asking " + server, e);
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "Interrupted while waiting for a response from " + server, e);
         }
     }
 }

@@ -67,7 +67,7 @@ final class BalanceText {
                         broker.load().of(resource), balance.mean().of(resource));
                 cells.add(broker.whyNot().isEmpty() ? amount + " (" + deviation + ")" : amount);
             }
-            cells.add(broker.whyNot().isEmpty() ? "" : "takes no part: " + broker.whyNot());
+            cells.add(broker.whyNot().isEmpty() ? "" : "excluded from balancing: " + broker.whyNot());
             table.row(cells.toArray());
         }
         List<String> mean = new ArrayList<>(List.of("mean", ""));
@@ -82,7 +82,7 @@ final class BalanceText {
     private static void addLimits(List<String> lines, Balance balance) {
         lines.add(String.format(
                 Locale.ROOT,
-                "Balancing is %s; tolerance %.0f %%; %d of %d moves a minute used; planned by node %d",
+                "Balancing is %s; tolerance %.0f %%; %d of %d moves per minute used; planned by node %d",
                 balance.enabled() ? "on" : "paused",
                 100 * balance.tolerance(),
                 balance.movesInLastMinute(),
@@ -96,10 +96,11 @@ final class BalanceText {
             lines.add("Excluded brokers: " + balance.excludedBrokers());
         }
         if (balance.restingPartitions() > 0) {
-            lines.add(balance.restingPartitions() + " partitions have moved within the last minute and stay for now");
+            lines.add(balance.restingPartitions()
+                    + " partitions have moved within the last minute and are not moved again yet");
         }
         if (!balance.underWay().isEmpty()) {
-            lines.add(balance.underWay().size() + " moves are under way:");
+            lines.add(balance.underWay().size() + " moves are in progress:");
             balance.underWay().stream().limit(MOST_UNDER_WAY).forEach(move -> lines.add("  " + place(move)));
         }
     }
@@ -110,7 +111,7 @@ final class BalanceText {
 
     private static void addMoves(List<String> lines, Balance balance) {
         if (balance.moves().isEmpty()) {
-            lines.add("No partition should move");
+            lines.add("No partitions need to move");
             return;
         }
         lines.add(count(balance) + " should move, in this order:");

@@ -15,18 +15,24 @@ import picocli.CommandLine.Option;
 /** {@code freshet cost}: what each topic costs a month, and what a change would save. */
 @Command(
         name = "cost",
-        description = "Shows what each topic costs a month by the prices of cost.price.*, and what changes would save.",
+        description = "Estimates the monthly cost of each topic from the cost.price.* settings, and suggests savings.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class CostCommand implements Callable<Integer> {
     @Mixin
     Printing print;
 
-    @Option(names = "--http", paramLabel = "HOST:PORT", description = "HTTP listener of any broker (localhost:8080).")
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            description = "The HTTP listener of any broker (default: localhost:8080).")
     @Nullable
     String http;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Ask a broker of freshet up --brokers N --data DIR.")
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Connect to the local cluster started by freshet up --brokers N --data DIR.")
     @Nullable
     Path data;
 
@@ -37,7 +43,7 @@ final class CostCommand implements Callable<Integer> {
             names = "--top",
             paramLabel = "N",
             defaultValue = "20",
-            description = "How many topics, the dearest first (20).")
+            description = "The number of topics to list, most expensive first (default: 20).")
     int top;
 
     @SuppressWarnings("NullAway.Init")

@@ -28,7 +28,7 @@ final class CostText {
         List<String> lines = new ArrayList<>();
         lines.add(String.format(
                 Locale.ROOT,
-                "%s %s a month, by %s of use and the prices of %s",
+                "%s %s per month, estimated from %s of usage and the prices of %s",
                 money(report.total()),
                 report.currency(),
                 duration(report.measuredSeconds()),
@@ -36,13 +36,13 @@ final class CostText {
         if (report.writes() + report.reads() > 0) {
             lines.add(String.format(
                     Locale.ROOT,
-                    "Requests to the store in that time: %,d that write, %,d that read, %,d that are free",
+                    "Object store requests in that period: %,d write, %,d read, %,d free",
                     report.writes(),
                     report.reads(),
                     report.free()));
         }
         if (report.measuredSeconds() < HOUR_SECONDS) {
-            lines.add("That is a short time: look again after an hour of usual traffic");
+            lines.add("The measurement period is short: check again after an hour of typical traffic");
         }
         lines.add("");
         lines.addAll(topics(report, top).takeLines());
@@ -62,7 +62,7 @@ final class CostText {
                 .toList();
         if (!savings.isEmpty()) {
             lines.add("");
-            lines.add("What would save most a month:");
+            lines.add("Largest possible savings per month:");
             TextTable table = new TextTable(right(""), left(""));
             savings.forEach(found -> table.row(
                     money(found.saving.perMonth()),
@@ -73,12 +73,12 @@ final class CostText {
                 report.topics().stream().mapToDouble(TopicCost::unknownZones).sum();
         if (unknown > 0) {
             lines.add("");
-            lines.add("Clients that do not say where they are (client.rack) may add up to " + money(unknown)
-                    + " for traffic between zones");
+            lines.add(
+                    "Clients that do not set client.rack may add up to " + money(unknown) + " for cross-zone traffic");
         }
         if (!report.silentBrokers().isEmpty()) {
             lines.add("");
-            lines.add("Missing, since they did not answer: brokers " + report.silentBrokers());
+            lines.add("Not included because they did not respond: brokers " + report.silentBrokers());
         }
     }
 

@@ -47,8 +47,8 @@ final class Formatting {
             if (Files.isRegularFile(path)) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        "log.dirs asks for the folder " + directory + ", but " + path
-                                + " is a file: name another folder");
+                        "Cannot use the directory " + directory + " from log.dirs: " + path
+                                + " is a file; specify another directory");
             }
         }
     }
@@ -86,8 +86,8 @@ final class Formatting {
         } catch (IllegalArgumentException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "--initial-controllers cannot be understood: " + e.getMessage()
-                            + "; write id@host:port:directory-id, separated by commas",
+                    "Invalid --initial-controllers: " + e.getMessage()
+                            + "; expected a comma-separated list of id@host:port:directory-id",
                     e);
         }
     }

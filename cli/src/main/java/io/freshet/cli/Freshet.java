@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 /** {@code freshet}: the root of the command line. */
 @Command(
         name = "freshet",
-        description = "A Kafka-compatible streaming server whose data lives on shared storage.",
+        description = "A Kafka-compatible streaming server that stores its data on shared storage.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         synopsisSubcommandLabel = "COMMAND")

@@ -70,7 +70,7 @@ public final class KafkaStorage {
         }
     }
 
-    @Command(name = "random-uuid", description = "Prints a random cluster id.")
+    @Command(name = "random-uuid", description = "Prints a random cluster ID.")
     static final class RandomUuid implements Callable<Integer> {
         @Spec
         CommandSpec spec;
@@ -94,7 +94,7 @@ public final class KafkaStorage {
         @Option(
                 names = {"-c", "--config"},
                 required = true,
-                description = "The node's server.properties.")
+                description = "The node's server.properties file.")
         Path file;
 
         @SuppressWarnings("NullAway.Init")
@@ -115,7 +115,7 @@ public final class KafkaStorage {
         }
     }
 
-    @Command(name = "format", description = "Formats the metadata directory of a configuration.")
+    @Command(name = "format", description = "Formats the metadata directory of a node.")
     static final class Format implements Callable<Integer> {
         @Mixin
         Node node;
@@ -123,7 +123,7 @@ public final class KafkaStorage {
         @Option(
                 names = {"-t", "--cluster-id"},
                 required = true,
-                description = "Cluster id, as printed by random-uuid.")
+                description = "The cluster ID, as printed by random-uuid.")
         String clusterId;
 
         @ArgGroup(exclusive = true)
@@ -133,27 +133,27 @@ public final class KafkaStorage {
         @Option(
                 names = {"-r", "--release-version"},
                 paramLabel = "VERSION",
-                description = "Metadata version of the new cluster; the latest by default.")
+                description = "The metadata version of the new cluster (default: the latest).")
         @Nullable
         String releaseVersion;
 
         @Option(
                 names = {"-f", "--feature"},
                 paramLabel = "NAME=LEVEL",
-                description = "Level of a feature, such as kraft.version=1; may be repeated.")
+                description = "The level of a feature, such as kraft.version=1. May be specified more than once.")
         Map<String, Short> features = new LinkedHashMap<>();
 
         @Option(
                 names = {"-S", "--add-scram"},
                 paramLabel = "CREDENTIAL",
                 description =
-                        "A SCRAM credential to begin with, such as 'SCRAM-SHA-256=[name=alice,password=secret]'; may be"
-                                + " repeated.")
+                        "An initial SCRAM credential, such as 'SCRAM-SHA-256=[name=alice,password=secret]'. May be"
+                                + " specified more than once.")
         List<String> scram = new ArrayList<>();
 
         @Option(
                 names = {"-g", "--ignore-formatted"},
-                description = "Do nothing if the directory is formatted already.")
+                description = "Skip the directory if it is already formatted.")
         boolean ignoreFormatted;
 
         @SuppressWarnings("NullAway.Init")
@@ -168,7 +168,7 @@ public final class KafkaStorage {
                     node.say("Already formatted: " + directory);
                     return 0;
                 }
-                node.complain("Already formatted: " + directory + ". Use --ignore-formatted to leave it as it is.");
+                node.complain("Already formatted: " + directory + ". Use --ignore-formatted to skip it.");
                 return 1;
             }
             Beginning beginning = new Beginning(Optional.ofNullable(releaseVersion), features, scram);
@@ -208,20 +208,21 @@ public final class KafkaStorage {
         @Option(
                 names = {"-s", "--standalone"},
                 description =
-                        "This node is the first, and for now only, voter (the default of a broker that is a controller"
-                                + " and names no other one in controller.quorum.bootstrap.servers).")
+                        "Format this node as the only initial voter. This is the default for a combined broker and"
+                                + " controller that lists no other node in controller.quorum.bootstrap.servers.")
         boolean standalone;
 
         @Option(
                 names = {"-N", "--no-initial-controllers"},
-                description = "This node has no vote, or gets one later (kafka-metadata-quorum.sh add-controller).")
+                description = "Format this node as an observer. A controller can become a voter later, with"
+                        + " kafka-metadata-quorum.sh add-controller.")
         boolean none;
 
         @Option(
                 names = {"-I", "--initial-controllers"},
                 paramLabel = "LIST",
-                description = "The first voters, the same list for all of them: id@host:port:directory-id, separated by"
-                        + " commas; directory ids are made with random-uuid.")
+                description = "The initial voters, as a comma-separated list of id@host:port:directory-id. Use the same"
+                        + " list on every voter. Generate directory IDs with random-uuid.")
         @Nullable
         String list;
 
@@ -236,7 +237,7 @@ public final class KafkaStorage {
         }
     }
 
-    @Command(name = "info", description = "Shows what the metadata directory of a configuration holds.")
+    @Command(name = "info", description = "Shows the cluster ID and node ID in the metadata directory of a node.")
     static final class Show implements Callable<Integer> {
         @Mixin
         Node node;

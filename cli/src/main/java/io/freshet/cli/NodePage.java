@@ -30,7 +30,7 @@ record NodePage(String path, String json) {
      */
     static NodePage get(String path, @Nullable String http, @Nullable Path data, HttpLogin login) {
         HttpClient client = login.client(Duration.ofSeconds(5));
-        FreshetException failure = new FreshetException(ErrorKind.INVALID, "There is no broker to ask");
+        FreshetException failure = new FreshetException(ErrorKind.INVALID, "No broker address is available");
         for (String address : addresses(http, data)) {
             try {
                 HttpResponse<String> response = client.send(
@@ -41,17 +41,18 @@ record NodePage(String path, String json) {
                 }
                 failure = new FreshetException(
                         response.statusCode() < 500 ? ErrorKind.DENIED : ErrorKind.UNAVAILABLE,
-                        "The node at " + HttpLogin.url(address) + " answered " + response.statusCode() + " to " + path
-                                + ": " + response.body());
+                        "The node at " + HttpLogin.url(address) + " returned HTTP " + response.statusCode() + " for "
+                                + path + ": " + response.body());
             } catch (IOException | IllegalArgumentException e) {
                 failure = new FreshetException(
                         ErrorKind.UNAVAILABLE,
-                        "No answer from a broker at " + HttpLogin.url(address) + " (" + e
-                                + "); name the host:port of its http.listener with --http",
+                        "No response from a broker at " + HttpLogin.url(address) + " (" + e
+                                + "); specify the host:port of its http.listener with --http",
                         e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while asking " + address, e);
+                throw new FreshetException(
+                        ErrorKind.UNAVAILABLE, "Interrupted while waiting for a response from " + address, e);
             }
         }
         throw failure;
@@ -80,6 +81,6 @@ record NodePage(String path, String json) {
 
     private FreshetException unreadable(JsonProcessingException e) {
         return new FreshetException(
-                ErrorKind.INTERNAL, "Cannot read the node's answer to " + path + ": " + e.getMessage(), e);
+                ErrorKind.INTERNAL, "Cannot parse the response to " + path + ": " + e.getMessage(), e);
     }
 }

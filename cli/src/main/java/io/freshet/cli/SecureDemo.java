@@ -54,7 +54,9 @@ final class SecureDemo {
             return demo;
         } catch (IOException e) {
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Cannot keep keys in " + folder + ": " + e + "; check its rights", e);
+                    ErrorKind.UNAVAILABLE,
+                    "Cannot store keys in " + folder + ": " + e + "; check the directory's permissions",
+                    e);
         }
     }
 

@@ -16,16 +16,19 @@ import picocli.CommandLine.Spec;
 /** {@code freshet server FILE}: what freshet-server-start.sh runs. */
 @Command(
         name = "server",
-        description = "Starts a node from a server.properties file, in a directory formatted by kafka-storage.sh.",
+        description = "Starts a node from a server.properties file. Format its directory with kafka-storage.sh first.",
         mixinStandardHelpOptions = true)
 final class ServerCommand implements Callable<Integer> {
     @Spec
     CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The node's server.properties.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The node's server.properties file.")
     Path file;
 
-    @Option(names = "--override", paramLabel = "key=value", description = "Wins over the file; may be repeated.")
+    @Option(
+            names = "--override",
+            paramLabel = "key=value",
+            description = "Override a property of the file. May be specified more than once.")
     Map<String, String> overrides = new LinkedHashMap<>();
 
     @SuppressWarnings("NullAway.Init")

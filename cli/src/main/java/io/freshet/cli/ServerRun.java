@@ -57,13 +57,13 @@ final class ServerRun {
             if (!mayRejoin || told.isDone()) {
                 return code;
             }
-            LOG.info("Starting anew, to join the cluster again");
+            LOG.info("Restarting to rejoin the cluster");
             Optional<NodeServer> back = startAnew(again);
             if (back.isEmpty()) {
                 return 0;
             }
             running = back.get();
-            LOG.info("Back: {}", running.describe());
+            LOG.info("Rejoined the cluster: {}", running.describe());
         }
     }
 
@@ -76,7 +76,7 @@ final class ServerRun {
                 if (e.kind() != ErrorKind.UNAVAILABLE && e.kind() != ErrorKind.INDETERMINATE) {
                     throw e;
                 }
-                LOG.warn("Not back yet, trying again in {} s: {}", RESTART_PAUSE.toSeconds(), e.getMessage());
+                LOG.warn("Restart failed, retrying in {} s: {}", RESTART_PAUSE.toSeconds(), e.getMessage());
             }
             CompletableFuture<Integer> pause = told.copy();
             if (pause.completeOnTimeout(NOT_TOLD, RESTART_PAUSE.toMillis(), TimeUnit.MILLISECONDS)
@@ -100,7 +100,7 @@ final class ServerRun {
         closing.start();
         closing.join(timeout.toMillis());
         if (closing.isAlive()) {
-            LOG.error("The server did not close within {} s; the process ends now", timeout.toSeconds());
+            LOG.error("The server did not shut down within {} s; halting the process", timeout.toSeconds());
             Runtime.getRuntime().halt(1);
         }
     }

@@ -21,7 +21,10 @@ import picocli.CommandLine.Command;
  * {@code freshet train}: starts a small server on free ports in a temporary directory and stops it. The start script runs
  * it once per JDK to record which classes a start loads.
  */
-@Command(name = "train", hidden = true, description = "Starts and stops a server, for the JVM's class archive.")
+@Command(
+        name = "train",
+        hidden = true,
+        description = "Starts and stops a server to create the JVM's class data archive.")
 final class TrainCommand implements Callable<Integer> {
     private static final int WAL_BYTES = 16 << 20;
 

@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
 /** {@code freshet up}: one broker and voter on this machine, formatted by itself. */
 @Command(
         name = "up",
-        description = "Starts one broker on this machine; formats its data directory at the first start.",
+        description =
+                "Starts a broker or a local cluster on this machine. Formats the data directory on the first start.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class UpCommand implements Callable<Integer> {
@@ -42,37 +43,40 @@ final class UpCommand implements Callable<Integer> {
             names = "--data",
             paramLabel = "DIR",
             defaultValue = "data",
-            description = "Where the metadata log, the write-ahead log and, without --bucket, the objects live "
-                    + "(default: ${DEFAULT-VALUE}).")
+            description = "The directory for the metadata log, the write-ahead log and, without --bucket, the objects"
+                    + " (default: ${DEFAULT-VALUE}).")
     Path data;
 
     @Option(
             names = "--port",
             paramLabel = "N",
             defaultValue = "9092",
-            description = "Kafka port on localhost; 0 picks a free one (default: ${DEFAULT-VALUE}).")
+            description = "The Kafka port on localhost; 0 selects a free port (default: ${DEFAULT-VALUE}).")
     int port;
 
     @Option(
             names = "--http-port",
             paramLabel = "N",
             defaultValue = "8080",
-            description = "Port of /livez, /readyz and /metrics; 0 picks a free one (default: ${DEFAULT-VALUE}).")
+            description = "The HTTP port for the console, /livez, /readyz and /metrics; 0 selects a free port (default:"
+                    + " ${DEFAULT-VALUE}).")
     int httpPort;
 
     @Option(
             names = "--bucket",
             paramLabel = "URI",
-            description = "Object store instead of the local one: s3://name?endpoint=…&region=…&pathStyle=true.")
+            description = "The object store to use instead of the local directory:"
+                    + " s3://name?endpoint=…&region=…&pathStyle=true.")
     @Nullable
     String bucket;
 
     @Option(
             names = "--wal",
-            paramLabel = "LANES",
+            paramLabel = "TYPE",
             description =
-                    "Write-ahead log lanes: both (block for topics that name none), block, or s3: no local disk is "
-                            + "needed, an empty data directory is restored from the bucket.")
+                    "The write-ahead logs to run: block, s3 or both. With both, topics use the block WAL unless they"
+                            + " set wal.lane. With s3, no local disk is needed: an empty data directory is restored"
+                            + " from the bucket.")
     @Nullable
     WalChoice wal;
 
@@ -96,21 +100,22 @@ final class UpCommand implements Callable<Integer> {
             names = "--brokers",
             paramLabel = "N",
             description =
-                    "Runs N brokers as processes of their own, with s3 lanes on one store; the first three vote. Ports are "
-                            + "chosen unless --port and --http-port give the first; see `freshet broker`.")
+                    "Run a local cluster of N broker processes that use the S3 WAL and share one object store. The"
+                            + " first three are voters (only the first if N is less than 3). Free ports are selected"
+                            + " unless --port and --http-port specify the first ones. See `freshet broker`.")
     @Nullable
     Integer brokers;
 
     @Option(
             names = "--secure",
-            description =
-                    "Clients need TLS and a login: makes a certificate and a user, and says which file clients take.")
+            description = "Require TLS and authentication. Creates a certificate and a user, and prints the path of the"
+                    + " client properties file.")
     boolean isSecure;
 
     @Option(
             names = "--override",
             paramLabel = "key=value",
-            description = "Any configuration key of server.properties; may be repeated.")
+            description = "Set any server.properties key. May be specified more than once.")
     Map<String, String> overrides = new LinkedHashMap<>();
 
     @SuppressWarnings("NullAway.Init")
@@ -122,7 +127,8 @@ final class UpCommand implements Callable<Integer> {
         if (brokers != null && isSecure) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "--secure shows one broker: leave --brokers out, or secure a cluster as docs/guides/security.md says");
+                    "--secure supports only a single broker: omit --brokers, or see docs/guides/security.md to secure"
+                            + " a cluster");
         }
         if (brokers != null) {
             return new FleetRun(fleet(brokers), out).untilStopped();
@@ -144,8 +150,8 @@ final class UpCommand implements Callable<Integer> {
             if (found.nodes().size() != size) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        data + " holds a fleet of " + found.nodes().size() + " brokers: give --brokers "
-                                + found.nodes().size() + ", or another --data");
+                        data + " contains a local cluster of " + found.nodes().size() + " brokers: specify --brokers "
+                                + found.nodes().size() + ", or another --data directory");
             }
             return found;
         }
@@ -216,11 +222,11 @@ final class UpCommand implements Callable<Integer> {
     private static void printDurability(PrintWriter out, ServerConfig config) {
         boolean isInStore = !config.wal().runs(WalKeys.BLOCK) && config.metadataMirror() == MirrorMode.SYNC;
         if (isInStore && config.isStoreInDataDirectory()) {
-            out.println("  NOTE            the object store lies in the data directory " + config.dataDirectory()
-                    + ": deleting that loses everything. Give --bucket to keep nothing on this disk.");
+            out.println("  NOTE            the object store is in the data directory " + config.dataDirectory()
+                    + ": deleting that directory loses all data. Use --bucket to store the data off this disk.");
         } else if (isInStore) {
-            out.println("  NOTE            everything is in the object store: " + config.dataDirectory()
-                    + " may be deleted while the server is stopped, the next start restores it.");
+            out.println("  NOTE            all data is in the object store: " + config.dataDirectory()
+                    + " can be deleted while the server is stopped, and is restored on the next start.");
         }
     }
 
@@ -236,14 +242,13 @@ final class UpCommand implements Callable<Integer> {
             out.println("  console         " + url + "/"
                     + (login.isEmpty()
                             ? ""
-                            : " (the same user; password in " + Path.of(login).resolveSibling(SecureDemo.PASSWORD)
-                                    + ")"));
+                            : " (same user; password in " + Path.of(login).resolveSibling(SecureDemo.PASSWORD) + ")"));
             out.println("  health, metrics " + url + "/readyz  " + url + "/metrics");
         });
         out.println("  objects         " + server.storeDescription());
         out.println("  write-ahead log " + describeWal(config));
         out.println("  metadata        " + config.metadataDirectory() + " (cluster " + server.clusterId() + ", node "
-                + config.nodeId() + ", quorum of one)");
+                + config.nodeId() + ", single voter)");
         printDurability(out, config);
         out.println();
         out.println("Try, in another terminal:");

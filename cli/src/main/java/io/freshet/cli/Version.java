@@ -10,7 +10,8 @@ final class Version implements IVersionProvider {
     public String[] getVersion() {
         String version = Version.class.getPackage().getImplementationVersion();
         return new String[] {
-            "Freshet " + (version == null ? "(unpackaged)" : version), "Kafka protocol of " + AppInfoParser.getVersion()
+            "Freshet " + (version == null ? "(unpackaged)" : version),
+            "Kafka protocol version " + AppInfoParser.getVersion()
         };
     }
 }

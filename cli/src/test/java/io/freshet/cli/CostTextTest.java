@@ -35,8 +35,8 @@ class CostTextTest {
     void topicsFloorAndSavingsStandInOrder() {
         assertThat(CostText.lines(report(7200, List.of()), 1))
                 .containsExactly(
-                        "245.50 USD a month, by 2 h of use and the prices of the list of a test",
-                        "Requests to the store in that time: 12,345 that write, 678 that read, 90 that are free",
+                        "245.50 USD per month, estimated from 2 h of usage and the prices of the list of a test",
+                        "Object store requests in that period: 12,345 write, 678 read, 90 free",
                         "",
                         "topic        a month  storage  requests  old reads  zones",
                         "orders        186.50   130.00     56.50       0.00   0.00",
@@ -44,19 +44,19 @@ class CostTextTest {
                         "(WAL floor)    54.00",
                         "(upkeep)       <0.01",
                         "",
-                        "What would save most a month:",
+                        "Largest possible savings per month:",
                         "  65.00  orders: retention.ms=302400000 (records are kept half as long)",
                         "  18.00  the cluster: wal.s3.batch.age.max.ms=375 (answers come later)",
                         "",
-                        "Clients that do not say where they are (client.rack) may add up to 12.00 for traffic between zones");
+                        "Clients that do not set client.rack may add up to 12.00 for cross-zone traffic");
     }
 
     @Test
     void shortMeasurementsAndSilentBrokersAreSaidAndNamesDoNotSteerTheTerminal() {
         assertThat(CostText.lines(report(60, List.of(2, 3)), 9))
                 .contains(
-                        "That is a short time: look again after an hour of usual traffic",
-                        "Missing, since they did not answer: brokers [2, 3]")
+                        "The measurement period is short: check again after an hour of typical traffic",
+                        "Not included because they did not respond: brokers [2, 3]")
                 .anyMatch(line -> line.startsWith("a\u241b[2Jb "))
                 .noneMatch(line -> line.contains("\u001b"));
     }

@@ -88,7 +88,7 @@ final class BucketContent {
                     ObjectKeys.dataKey(layout.objectId()),
                     layout.objectId(),
                     -1,
-                    "the producer state of stream " + trailer.segment().streamId() + ": " + e.getMessage()));
+                    "invalid producer state for stream " + trailer.segment().streamId() + ": " + e.getMessage()));
         }
     }
 

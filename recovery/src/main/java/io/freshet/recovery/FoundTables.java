@@ -75,8 +75,8 @@ final class FoundTables {
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
-                    file.key() + " holds no metadata of a table: " + e.getMessage()
-                            + "; move it away, so that the one before it counts",
+                    file.key() + " does not contain valid table metadata: " + e.getMessage()
+                            + "; move it elsewhere so that the previous metadata file is used",
                     e);
         }
     }

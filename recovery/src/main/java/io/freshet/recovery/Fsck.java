@@ -101,11 +101,11 @@ public final class Fsck {
 
     private Report verify() {
         listener.progress(
-                "fsck: cluster " + overview.clusterId() + ", " + store.describe() + (deep ? ", every byte" : ""));
+                "fsck: cluster " + overview.clusterId() + ", " + store.describe() + (deep ? ", reading all data" : ""));
         node.forEachObjectPage(this::checkObjects);
-        listener.progress("fsck: " + objects + " objects verified; now the manifests");
+        listener.progress("fsck: " + objects + " objects verified; checking the manifests");
         node.forEachStream(this::checkStream);
-        listener.progress("fsck: " + streams + " manifests verified; now the S3 WALs and the bucket");
+        listener.progress("fsck: " + streams + " manifests verified; checking the S3 WALs and the bucket");
         wals.run();
         store.forEachPage(ObjectKeys.DATA_PREFIX, this::checkListed);
         return new Report(
@@ -217,7 +217,11 @@ public final class Fsck {
         page.stream()
                 .filter(object -> ObjectKeys.objectId(object.key()) < 0)
                 .forEach(object -> findings.add(Finding.ofObject(
-                        Kind.EXTRA, object.key(), -1, -1, "its name is none that Freshet gives; it is never touched")));
+                        Kind.EXTRA,
+                        object.key(),
+                        -1,
+                        -1,
+                        "the key is not a Freshet object key; Freshet never modifies or deletes this object")));
         List<String> states = node.known(
                 ours.stream().map(object -> ObjectKeys.objectId(object.key())).toList());
         for (int i = 0; i < ours.size(); i++) {
@@ -240,7 +244,8 @@ public final class Fsck {
                 object.key(),
                 ObjectKeys.objectId(object.key()),
                 -1,
-                "the quorum does not know it; it has " + object.sizeBytes() + " bytes and is " + ageMs / 1000
-                        + " s old, more than the orphan grace: the sweeper will delete it"));
+                "the object is not in the cluster metadata; it has " + object.sizeBytes() + " bytes and is "
+                        + ageMs / 1000
+                        + " s old, which exceeds the orphan grace period, so the sweeper will delete it"));
     }
 }

@@ -31,8 +31,8 @@ public final class MissingSlot {
         if (store.stat(key).isPresent()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    key + " is in " + store.describe()
-                            + ": nothing is missing there. If it is damaged for good, keep a copy, delete it, and repeat");
+                    key + " exists in " + store.describe()
+                            + ", so it is not missing. If it is permanently damaged, back it up, delete it, and retry");
         }
         long[] count = {0};
         store.forEachPage(
@@ -40,8 +40,9 @@ public final class MissingSlot {
         if (count[0] == 0) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "No slot lies behind " + key + " in " + store.describe()
-                            + ": nothing is lost there, and brokers end the WAL by themselves. Check key and bucket");
+                    "No slot follows " + key + " in " + store.describe()
+                            + ", so no records are lost and brokers end the WAL automatically. Check the key and the"
+                            + " bucket");
         }
         return new MissingSlot(store, slot, count[0]);
     }

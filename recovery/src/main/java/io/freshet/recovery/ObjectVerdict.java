@@ -31,7 +31,7 @@ record ObjectVerdict(String key, ObjectName name, @Nullable ObjectLayout layout,
         List<Finding> findings = new ArrayList<>();
         Optional<ObjectStat> stat = store.stat(key);
         if (stat.isEmpty()) {
-            findings.add(Finding.ofObject(Kind.MISSING, key, objectId, -1, "the store has no such object"));
+            findings.add(Finding.ofObject(Kind.MISSING, key, objectId, -1, "the object does not exist in the store"));
             return new ObjectVerdict(key, ObjectName.of(key), null, findings);
         }
         long size = stat.get().sizeBytes();
@@ -41,7 +41,7 @@ record ObjectVerdict(String key, ObjectName name, @Nullable ObjectLayout layout,
                     key,
                     objectId,
                     -1,
-                    "it has " + size + " bytes, the quorum says " + expectedSizeBytes));
+                    "the object has " + size + " bytes, but its size in the metadata is " + expectedSizeBytes));
         }
         ObjectName name = ObjectName.of(key);
         ObjectInspector inspector = new ObjectInspector(store.bytes(key, size), name);

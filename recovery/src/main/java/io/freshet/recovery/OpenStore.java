@@ -118,7 +118,8 @@ public final class OpenStore implements AutoCloseable {
         } catch (TimeoutException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    store.describe() + " did not answer within " + TIMEOUT_SECONDS + " s; check the store",
+                    store.describe() + " did not respond within " + TIMEOUT_SECONDS
+                            + " s; check that the object store is reachable",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

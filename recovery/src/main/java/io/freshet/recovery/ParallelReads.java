@@ -21,7 +21,7 @@ final class ParallelReads implements AutoCloseable {
 
     ParallelReads(int threads) {
         if (threads < 1 || threads > 256) {
-            throw new FreshetException(ErrorKind.INVALID, "--threads " + threads + " is not within 1 to 256");
+            throw new FreshetException(ErrorKind.INVALID, "--threads must be between 1 and 256, but is " + threads);
         }
         this.threads = threads;
         this.pool = Threads.pool("freshet-storage-read", threads, 2 * threads);

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 record ReadOnlyMirror(OpenStore store) implements MirrorStore {
     @Override
     public CompletableFuture<Boolean> create(String key, List<ByteBuffer> body) {
-        throw new IllegalStateException("A tool does not write " + key);
+        throw new IllegalStateException("The mirror is read-only; cannot write " + key);
     }
 
     @Override
@@ -38,7 +38,7 @@ record ReadOnlyMirror(OpenStore store) implements MirrorStore {
 
     @Override
     public CompletableFuture<Void> delete(Collection<String> keys) {
-        throw new IllegalStateException("A tool deletes nothing, least of all " + keys);
+        throw new IllegalStateException("The mirror is read-only; cannot delete " + keys);
     }
 
     @Override

@@ -146,7 +146,8 @@ public final class Rebuild {
                             log.streamId(),
                             gap.startOffset(),
                             gap.endOffset(),
-                            "no object holds these offsets; the log would begin anew at " + log.startOffset())));
+                            "no object contains these offsets; the rebuilt log would start at offset "
+                                    + log.startOffset())));
         }
         logs.forEach(log -> noteLateStart(log, bucket.segments().getOrDefault(log.streamId(), List.of())));
         Map<Long, List<StreamSegment>> byObject = new TreeMap<>();
@@ -194,9 +195,10 @@ public final class Rebuild {
                 .max()
                 .orElse(0);
         if (log.gaps().isEmpty() && log.startOffset() > historyStart) {
-            listener.progress("rebuild: stream " + log.streamId() + " begins at " + log.startOffset() + "; offsets "
-                    + historyStart + " to " + log.startOffset()
-                    + " were trimmed after the last upload, or their objects are lost");
+            listener.progress(
+                    "rebuild: stream " + log.streamId() + " starts at offset " + log.startOffset() + "; offsets "
+                            + historyStart + " to " + log.startOffset()
+                            + " were trimmed after the last upload, or their objects are lost");
         }
     }
 
@@ -218,16 +220,18 @@ public final class Rebuild {
             return List.of();
         }
         hasMirror = true;
-        listener.progress("rebuild: the bucket holds a mirror of the metadata of cluster " + cluster.get()
-                + "; freshet up with metadata.mirror=sync on an empty directory restores all of it. What is rebuilt here"
-                + " takes topics from it, and cannot share the bucket with it: start with metadata.mirror=off");
+        listener.progress("rebuild: the bucket contains a metadata mirror of cluster " + cluster.get()
+                + "; to restore all of that metadata, run freshet up with metadata.mirror=sync on an empty"
+                + " directory. This rebuild takes its topics from the mirror, but the rebuilt cluster cannot"
+                + " share the bucket with it: start the node with metadata.mirror=off");
         try {
             return MirroredTopics.read(mirror, cluster.get());
         } catch (FreshetException e) {
             if (e.kind() != ErrorKind.CORRUPT) {
                 throw e;
             }
-            listener.progress("rebuild: the mirror cannot be read, so topics have no names from it: " + e.getMessage());
+            listener.progress(
+                    "rebuild: cannot read the metadata mirror, so its topic names are not used: " + e.getMessage());
             return List.of();
         }
     }
@@ -314,7 +318,7 @@ public final class Rebuild {
                         ErrorKind.INVALID,
                         "Topic " + stream.topic() + " would have partition " + stream.partition() + " (stream "
                                 + stream.streamId() + ") where partition " + partitions.size()
-                                + " was due; correct the map");
+                                + " is expected; fix the --map file");
             }
             partitions.add(new RebuiltPartition(
                     stream.partition(),

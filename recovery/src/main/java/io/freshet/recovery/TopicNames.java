@@ -57,8 +57,8 @@ final class TopicNames {
         } catch (JsonProcessingException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Cannot read the map " + map + ": " + e.getMessage()
-                            + "; it is a JSON list of {\"streamId\":1,\"topic\":\"orders\",\"partition\":0}",
+                    "Cannot parse the map file " + map + ": " + e.getMessage()
+                            + "; expected a JSON list of {\"streamId\":1,\"topic\":\"orders\",\"partition\":0}",
                     e);
         }
         Map<Long, Name> mapped = new HashMap<>();
@@ -68,13 +68,16 @@ final class TopicNames {
                 Topic.validate(String.valueOf(entry.topic()));
             } catch (InvalidTopicException e) {
                 throw new FreshetException(
-                        ErrorKind.INVALID, "The map " + map + " names a topic that cannot be: " + e.getMessage(), e);
+                        ErrorKind.INVALID,
+                        "The map file " + map + " contains an invalid topic name: " + e.getMessage(),
+                        e);
             }
             Name name = new Name(entry.topic(), entry.partition());
             if (!taken.add(name) || mapped.put(entry.streamId(), name) != null) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        "The map " + map + " names stream " + entry.streamId() + " or " + name + " twice; correct it");
+                        "The map file " + map + " lists stream " + entry.streamId() + " or partition " + name.topic()
+                                + "-" + name.partition() + " more than once; remove the duplicate");
             }
         }
         names.putAll(mapped);

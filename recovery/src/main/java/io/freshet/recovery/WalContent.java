@@ -111,8 +111,8 @@ final class WalContent {
                     segment.startOffset(),
                     segment.endOffset(),
                     "slot " + ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), part.firstMissing())
-                            + " is missing or damaged; these offsets are in a slot behind it, which cannot be recovered"
-                            + " without it"));
+                            + " is missing or damaged; these offsets are in a later slot, which cannot be"
+                            + " recovered without it"));
         }
     }
 
@@ -122,14 +122,13 @@ final class WalContent {
             long next = ends.getOrDefault(streamId, held.get(0).startOffset());
             for (StreamSegment segment : held) {
                 if (segment.startOffset() > next) {
-                    findings.add(
-                            Finding.ofRange(
-                                    Kind.GAP,
-                                    -1,
-                                    streamId,
-                                    next,
-                                    segment.startOffset(),
-                                    "neither an object nor a WAL slot holds these offsets; what WAL slots hold behind them is lost"));
+                    findings.add(Finding.ofRange(
+                            Kind.GAP,
+                            -1,
+                            streamId,
+                            next,
+                            segment.startOffset(),
+                            "no object or WAL slot contains these offsets; later records in WAL slots are lost"));
                 }
                 next = Math.max(next, segment.endOffset());
             }

@@ -54,8 +54,8 @@ final class WalFsck {
         SortedSet<Long> listed = list(wal);
         if (end == NO_END) {
             listener.progress("fsck: broker " + wal.brokerId() + " epoch " + wal.brokerEpoch()
-                    + " writes a WAL whose end this node does not know: its " + listed.size()
-                    + " slots are verified; run fsck at that broker to find missing ones");
+                    + " is writing a WAL whose end is unknown to this node: verifying its " + listed.size()
+                    + " existing slots; run fsck against that broker to detect missing slots");
             verify(wal, listed.stream().mapToLong(slot -> slot), NO_END);
         } else {
             verify(wal, LongStream.range(wal.startSlot(), end), end);
@@ -92,7 +92,7 @@ final class WalFsck {
                                 verdict.key(),
                                 -1,
                                 -1,
-                                "it is a fence, although the WAL goes on to slot " + end),
+                                "the slot is a fence, but the WAL continues to slot " + end),
                         end);
             }
         });

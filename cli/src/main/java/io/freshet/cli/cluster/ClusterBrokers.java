@@ -219,10 +219,14 @@ public final class ClusterBrokers implements AutoCloseable {
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "The cluster refused: " + (cause == null ? e : cause).getMessage(), e);
+                    ErrorKind.UNAVAILABLE,
+                    "The request to the cluster failed: " + (cause == null ? e : cause).getMessage(),
+                    e);
         } catch (TimeoutException e) {
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "The cluster did not answer within " + ANSWER_S + " s; is it up?", e);
+                    ErrorKind.UNAVAILABLE,
+                    "The cluster did not respond within " + ANSWER_S + " s; check that it is running",
+                    e);
         } catch (InterruptedException e) {
             throw interrupted(e);
         }

@@ -28,8 +28,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "broker",
         description =
-                "Lists the brokers of a cluster, empties them and moves partitions between them; kills, stops and "
-                        + "starts those of `freshet up --brokers N`.",
+                "Lists and drains the brokers of a cluster, and moves partitions between them. Also kills, stops and"
+                        + " starts the nodes of a local cluster (`freshet up --brokers N`).",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class BrokerCommand {
@@ -48,7 +48,7 @@ public final class BrokerCommand {
                 names = "--data",
                 paramLabel = "DIR",
                 defaultValue = "data",
-                description = "The folder given to freshet up (default: ${DEFAULT-VALUE}).")
+                description = "The data directory of freshet up (default: ${DEFAULT-VALUE}).")
         Path data;
 
         @SuppressWarnings("NullAway.Init")
@@ -59,19 +59,28 @@ public final class BrokerCommand {
         }
     }
 
-    @Command(name = "kill", description = "kill -9: the node gets no word of warning.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "kill",
+            description = "Kills a node of the local cluster with SIGKILL (kill -9).",
+            mixinStandardHelpOptions = true)
     int kill(@Parameters(paramLabel = "N") int id, @Mixin Folder folder) {
         FleetRun.process(folder.fleet().node(id)).kill();
-        return say("Node " + id + " is killed");
+        return say("Killed node " + id);
     }
 
-    @Command(name = "stop", description = "SIGTERM: the node ends cleanly.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "stop",
+            description = "Shuts down a node of the local cluster gracefully with SIGTERM.",
+            mixinStandardHelpOptions = true)
     int stop(@Parameters(paramLabel = "N") int id, @Mixin Folder folder) {
         FleetRun.process(folder.fleet().node(id)).stop(STOP_TIMEOUT);
-        return say("Node " + id + " has stopped");
+        return say("Stopped node " + id);
     }
 
-    @Command(name = "start", description = "Starts a node that does not run.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "start",
+            description = "Starts a stopped node of the local cluster.",
+            mixinStandardHelpOptions = true)
     int start(@Parameters(paramLabel = "N") int id, @Mixin Folder folder) {
         NodeProcess process = FleetRun.process(folder.fleet().node(id));
         process.start();
@@ -83,11 +92,14 @@ public final class BrokerCommand {
         @Option(
                 names = "--bootstrap-server",
                 paramLabel = "HOST:PORT",
-                description = "Any broker of the cluster (default: those of the fleet in --data).")
+                description = "The broker to connect to (default: the brokers of the local cluster in --data).")
         @Nullable
         String bootstrap;
 
-        @Option(names = "--command-config", paramLabel = "FILE", description = "Properties of the admin client.")
+        @Option(
+                names = "--command-config",
+                paramLabel = "FILE",
+                description = "A properties file for the admin client.")
         @Nullable
         Path clientConfig;
 
@@ -111,7 +123,9 @@ public final class BrokerCommand {
 
     @Command(
             name = "list",
-            description = "Lists the brokers of a cluster, or the nodes of a fleet and their processes.",
+            description =
+                    "Lists the brokers of a cluster or, without --bootstrap-server, the nodes and processes of the"
+                            + " local cluster.",
             mixinStandardHelpOptions = true)
     int list(@Mixin Cluster cluster) {
         if (cluster.bootstrap == null) {
@@ -147,22 +161,25 @@ public final class BrokerCommand {
 
     @Command(
             name = "drain",
-            description = "Moves all that a broker leads to others, and keeps new partitions from it until --cancel.",
+            description = "Moves all partitions that a broker leads to other brokers, and assigns it no new ones until"
+                    + " --cancel.",
             mixinStandardHelpOptions = true)
     int drain(
             @Parameters(paramLabel = "N") int id,
-            @Option(names = "--cancel", description = "The broker may lead again.") boolean isCancelled,
+            @Option(names = "--cancel", description = "Allow the broker to lead partitions again.") boolean isCancelled,
             @Mixin Cluster cluster) {
         try (ClusterBrokers brokers = cluster.brokers()) {
             brokers.drain(id, !isCancelled);
             if (isCancelled) {
-                return say("Broker " + id + " may lead partitions again");
+                return say("Broker " + id + " can lead partitions again");
             }
             if (ClusterBrokers.await(MOVE_TIMEOUT, () -> brokers.leaders(id) == 0)) {
-                return say("Broker " + id + " leads nothing; it gets no partitions until broker drain --cancel " + id);
+                return say("Broker " + id
+                        + " leads no partitions; none are assigned to it until you run freshet broker drain --cancel "
+                        + id);
             }
             say("Broker " + id + " still leads " + brokers.leaders(id) + " partitions after " + MOVE_TIMEOUT.toSeconds()
-                    + " s; they go on moving when other brokers can take them");
+                    + " s; they will move when other brokers can take them");
             return 1;
         }
     }
@@ -191,7 +208,7 @@ public final class BrokerCommand {
                     name.substring(0, Math.max(0, colon)), Integer.parseInt(name.substring(colon + 1)));
         } catch (NumberFormatException e) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "Name a partition as TOPIC:PARTITION, like orders:3, not " + name, e);
+                    ErrorKind.INVALID, "Expected a partition as TOPIC:PARTITION, such as orders:3, but got " + name, e);
         }
     }
 

@@ -83,11 +83,11 @@ public final class Fleet {
             if (isTooHigh || isShared) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        brokers + " brokers take the ports from --port " + clients + " and --http-port " + http
-                                + " on, one after the other, which "
+                        brokers + " brokers use consecutive ports starting at --port " + clients + " and --http-port "
+                                + http + ", but these ranges "
                                 + (isShared
-                                        ? "overlap: leave " + brokers + " between them"
-                                        : "go beyond " + LAST_PORT));
+                                        ? "overlap: choose ports that are at least " + brokers + " apart"
+                                        : "exceed " + LAST_PORT));
             }
         }
 
@@ -108,7 +108,7 @@ public final class Fleet {
             IntFunction<FleetNode.Hosts> hosts) {
         if (brokers < 1 || brokers > MOST_NODES) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "A fleet has 1 to " + MOST_NODES + " brokers on one machine, not " + brokers);
+                    ErrorKind.INVALID, "A local cluster must have 1 to " + MOST_NODES + " brokers, not " + brokers);
         }
         first.require(brokers);
         Path home = folder.toAbsolutePath().normalize();
@@ -140,8 +140,8 @@ public final class Fleet {
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "No fleet in " + home + " (no readable " + FILE + "): start one with freshet up --brokers N --data "
-                            + home,
+                    "No local cluster found in " + home + " (cannot read " + FILE
+                            + "): start one with freshet up --brokers N --data " + home,
                     e);
         }
         List<FleetNode> nodes = new ArrayList<>();
@@ -196,8 +196,8 @@ public final class Fleet {
         if (ports.size() < count) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Only " + ports.size() + " ports of " + FIRST_PORT + " to " + (FIRST_PORT + PORTS - 1)
-                            + " are free, " + count + " are needed: end what listens there");
+                    "Only " + ports.size() + " ports in the range " + FIRST_PORT + " to " + (FIRST_PORT + PORTS - 1)
+                            + " are free, but " + count + " are required; stop the processes that use them");
         }
         return ports;
     }
@@ -210,7 +210,7 @@ public final class Fleet {
                 Properties own = new Properties();
                 own.putAll(settingsOf(node));
                 own.putAll(settings);
-                store(node.propertiesFile(), own, "Node " + node.id() + " of a fleet on one machine");
+                store(node.propertiesFile(), own, "Node " + node.id() + " of a local cluster");
             }
             Properties values = new Properties();
             values.setProperty("cluster.id", clusterId);
@@ -225,10 +225,12 @@ public final class Fleet {
                 values.setProperty("node." + node.id() + ".controller.port", Integer.toString(node.controllerPort()));
                 values.setProperty("node." + node.id() + ".http.port", Integer.toString(node.httpPort()));
             }
-            store(folder.resolve(FILE), values, "Nodes that freshet up --brokers runs here");
+            store(folder.resolve(FILE), values, "The nodes of the local cluster started by freshet up --brokers");
         } catch (IOException e) {
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Cannot write the fleet's files in " + folder + ": " + e.getMessage(), e);
+                    ErrorKind.UNAVAILABLE,
+                    "Cannot write the local cluster's files in " + folder + ": " + e.getMessage(),
+                    e);
         }
     }
 

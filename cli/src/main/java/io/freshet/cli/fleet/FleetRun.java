@@ -79,7 +79,7 @@ public final class FleetRun {
                 throw new FreshetException(
                         ErrorKind.UNAVAILABLE,
                         "Node " + process.node().id() + " did not start; see "
-                                + process.node().logFile() + ", which ends with" + process.lastWords());
+                                + process.node().logFile() + ", which ends with:" + process.lastWords());
             }
             Thread.sleep(LOOK_MS);
         }
@@ -93,7 +93,7 @@ public final class FleetRun {
         out.println("Try, in another terminal:");
         String data = " --data " + fleet.folder();
         out.println("  bin/freshet broker list" + data);
-        out.println("  bin/freshet broker kill 1" + data + "    (kill -9; start brings it back)");
+        out.println("  bin/freshet broker kill 1" + data + "    (kill -9; restart it with broker start 1)");
         out.flush();
     }
 
@@ -103,7 +103,7 @@ public final class FleetRun {
         for (NodeProcess process : processes) {
             FleetNode node = process.node();
             String state =
-                    process.find().map(handle -> "process " + handle.pid()).orElse("does not run");
+                    process.find().map(handle -> "process " + handle.pid()).orElse("not running");
             table.row(
                     "node " + node.id(),
                     node.roles(),
@@ -124,8 +124,8 @@ public final class FleetRun {
                 if (before != null && before != pid) {
                     out.println(
                             pid == 0
-                                    ? "Node " + process.node().id() + " has ended (process " + before + ")"
-                                    : "Node " + process.node().id() + " runs again (process " + pid + ")");
+                                    ? "Node " + process.node().id() + " exited (process " + before + ")"
+                                    : "Node " + process.node().id() + " restarted (process " + pid + ")");
                     out.flush();
                 }
             }

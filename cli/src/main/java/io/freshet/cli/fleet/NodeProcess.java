@@ -54,7 +54,7 @@ public final class NodeProcess {
     /** Starts it, without waiting until it serves; INVALID if it runs. */
     public void start() {
         if (find().isPresent()) {
-            throw new FreshetException(ErrorKind.INVALID, "Node " + node.id() + " runs already");
+            throw new FreshetException(ErrorKind.INVALID, "Node " + node.id() + " is already running");
         }
         List<String> command = new ArrayList<>(launcher);
         command.add("server");
@@ -69,7 +69,7 @@ public final class NodeProcess {
             write(handle.pid() + " " + beginOf(handle));
         } catch (IOException e) {
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Node " + node.id() + " cannot be started: " + e.getMessage(), e);
+                    ErrorKind.UNAVAILABLE, "Failed to start node " + node.id() + ": " + e.getMessage(), e);
         }
     }
 
@@ -108,7 +108,8 @@ public final class NodeProcess {
     }
 
     private ProcessHandle running() {
-        return find().orElseThrow(() -> new FreshetException(ErrorKind.INVALID, "Node " + node.id() + " does not run"));
+        return find().orElseThrow(
+                        () -> new FreshetException(ErrorKind.INVALID, "Node " + node.id() + " is not running"));
     }
 
     /** The end of its log, each line on a line of its own. */
@@ -123,7 +124,7 @@ public final class NodeProcess {
                     .map(line -> "\n  " + line)
                     .collect(Collectors.joining());
         } catch (IOException e) {
-            return " nothing that can be read: " + e.getMessage();
+            return " (cannot read the log: " + e.getMessage() + ")";
         }
     }
 
@@ -153,12 +154,13 @@ public final class NodeProcess {
         } catch (TimeoutException | ExecutionException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Node " + node.id() + " (process " + process.pid() + ") has not ended within " + timeout.toSeconds()
+                    "Node " + node.id() + " (process " + process.pid() + ") did not exit within " + timeout.toSeconds()
                             + " s",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while node " + node.id() + " ends", e);
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "Interrupted while waiting for node " + node.id() + " to exit", e);
         }
     }
 

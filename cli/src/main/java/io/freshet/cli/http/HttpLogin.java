@@ -35,8 +35,8 @@ public final class HttpLogin {
             names = "--command-config",
             paramLabel = "FILE",
             description =
-                    "Properties of a Kafka client: at --http, too, its user and password log in (sasl.jaas.config), and"
-                            + " its certificates hold (ssl.truststore.location).")
+                    "A Kafka client properties file. Its username and password (sasl.jaas.config) and its truststore"
+                            + " (ssl.truststore.location) are also used for --http.")
     @Nullable
     Path file;
 
@@ -68,7 +68,7 @@ public final class HttpLogin {
             return factory.sslContext();
         } catch (KafkaException e) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "The settings ssl.… of " + file + " cannot be used: " + e.getMessage(), e);
+                    ErrorKind.INVALID, "Invalid ssl.* settings in " + file + ": " + e.getMessage(), e);
         }
     }
 
@@ -114,7 +114,7 @@ public final class HttpLogin {
         } catch (IllegalArgumentException | KafkaException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The " + SaslConfigs.SASL_JAAS_CONFIG + " of " + file + " cannot be read; correct it");
+                    "Cannot parse " + SaslConfigs.SASL_JAAS_CONFIG + " in " + file + "; check its syntax");
         }
         if (!(options.get("username") instanceof String user)
                 || !(options.get("password") instanceof String password)) {

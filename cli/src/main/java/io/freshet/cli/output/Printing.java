@@ -26,9 +26,9 @@ public final class Printing {
 
     @Option(
             names = "--output",
-            paramLabel = "FORM",
+            paramLabel = "FORMAT",
             defaultValue = "text",
-            description = "text or json (default: text).")
+            description = "The output format: text or json (default: text).")
     Form form;
 
     @SuppressWarnings("NullAway.Init")

@@ -61,14 +61,14 @@ final class DuckDb {
             Driver driver = driver();
             Connection opened = driver.connect("jdbc:duckdb:", settings);
             if (opened == null) {
-                throw new SQLException("its driver takes no address jdbc:duckdb:");
+                throw new SQLException("the driver does not accept the URL jdbc:duckdb:");
             }
             return opened;
         } catch (SQLException | ReflectiveOperationException | IOException | LinkageError e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "DuckDB does not start: " + e.getMessage() + "; delete " + folder.resolve(FILE)
-                            + " if it is damaged, and ask again",
+                    "Failed to start DuckDB: " + e.getMessage() + "; delete " + folder.resolve(FILE)
+                            + " if it is corrupt, and retry",
                     e);
         }
     }
@@ -92,16 +92,16 @@ final class DuckDb {
         Path part = Files.createTempDirectory(folder, "fetching");
         Path fetched = part.resolve(FILE);
         try {
-            progress.accept("Fetching DuckDB with Maven (80 MB, once, to " + folder + ") ...");
+            progress.accept("Downloading DuckDB with Maven (80 MB, first use only, to " + folder + ") ...");
             @Nullable String problem = run(part);
             if (problem != null || !Files.isRegularFile(fetched)) {
                 throw new FreshetException(
                         ErrorKind.UNAVAILABLE,
-                        "Queries need DuckDB, and " + (problem == null ? "Maven has not brought it" : problem)
-                                + ". Put the file "
+                        "Queries require DuckDB, but " + (problem == null ? "Maven did not download it" : problem)
+                                + ". Copy the file "
                                 + FILE + " (org.duckdb:duckdb_jdbc:" + VERSION + ", from any Maven repository) into "
                                 + folder
-                                + " and ask again");
+                                + " and retry");
             }
             Files.move(fetched, library, StandardCopyOption.ATOMIC_MOVE);
         } finally {
@@ -131,12 +131,12 @@ final class DuckDb {
                 output.lines().filter(line -> !line.isBlank()).forEach(progress);
             }
             int code = process.waitFor();
-            return code == 0 ? null : "Maven could not fetch it (exit code " + code + ")";
+            return code == 0 ? null : "Maven failed to download it (exit code " + code + ")";
         } catch (IOException e) {
-            return "there is no Maven here to fetch it (mvn)";
+            return "Maven (mvn) is not available to download it";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return "fetching it was interrupted";
+            return "the download was interrupted";
         }
     }
 }

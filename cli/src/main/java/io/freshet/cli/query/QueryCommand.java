@@ -30,9 +30,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "query",
         description = {
-            "Answers a query in SQL about tables, each as of one snapshot: \"select * from topics.orders\".",
-            "Without a query it lists the tables. DuckDB does the work; Maven fetches it on the first use (80 MB).",
-            "Exit code 0: answered, 1: something is wrong with the query, 2: could not run."
+            "Runs a SQL query on tables, reading one snapshot of each: \"select * from topics.orders\".",
+            "Lists the tables if no query is given. Queries run in DuckDB, which Maven downloads on first use (80 MB).",
+            "Exit codes: 0 success, 1 invalid query, 2 could not run."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -44,7 +44,7 @@ public final class QueryCommand implements Callable<Integer> {
     @Spec
     CommandSpec spec;
 
-    @Parameters(paramLabel = "SQL", description = "The query, in quotes.")
+    @Parameters(paramLabel = "SQL", description = "The SQL query, in quotes.")
     @Nullable
     List<String> words;
 
@@ -54,15 +54,16 @@ public final class QueryCommand implements Callable<Integer> {
 
     @Option(
             names = "--output",
-            paramLabel = "FORM",
+            paramLabel = "FORMAT",
             defaultValue = "text",
-            description = "text, csv (for spreadsheets) or json (default: text).")
+            description = "The output format: text, csv (for spreadsheets) or json (default: text).")
     Form form;
 
     @Option(
             names = "--limit",
             paramLabel = "N",
-            description = "Rows at most; 0: all. Default: " + ROWS_FOR_PEOPLE + " as text, else all.")
+            description = "The maximum number of rows; 0 means no limit (default: " + ROWS_FOR_PEOPLE
+                    + " for text, no limit otherwise).")
     @Nullable
     Long limit;
 
@@ -70,11 +71,14 @@ public final class QueryCommand implements Callable<Integer> {
             names = "--as-of",
             paramLabel = "TIME",
             converter = InstantText.class,
-            description = "Tables as they were, such as 2026-01-31T18:00:00Z.")
+            description = "Query the tables as of this time, such as 2026-01-31T18:00:00Z.")
     @Nullable
     Instant asOf;
 
-    @Option(names = "--snapshot", paramLabel = "ID", description = "The one table of the query as of this snapshot.")
+    @Option(
+            names = "--snapshot",
+            paramLabel = "ID",
+            description = "Query this snapshot. The query must use only one table.")
     @Nullable
     Long snapshot;
 
@@ -82,7 +86,8 @@ public final class QueryCommand implements Callable<Integer> {
             names = "--max-copy-mb",
             paramLabel = "MB",
             defaultValue = "4096",
-            description = "How much a query may copy from an object store to this machine (${DEFAULT-VALUE}).")
+            description = "The maximum amount of data that a query may download from the object store (default:"
+                    + " ${DEFAULT-VALUE}).")
     long maxCopyMb;
 
     @Mixin
@@ -160,7 +165,7 @@ public final class QueryCommand implements Callable<Integer> {
         }
         out.flush();
         if (!isWhole) {
-            say("There are more than these " + maxRows + " rows; --limit 0 gives all");
+            say("The output is limited to " + maxRows + " rows; use --limit 0 to show all rows");
         }
     }
 

@@ -27,7 +27,8 @@ final class QueryFolder implements AutoCloseable {
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Cannot make a folder in " + System.getProperty("java.io.tmpdir") + " (" + e + "); is there room?",
+                    "Cannot create a directory in " + System.getProperty("java.io.tmpdir") + " (" + e
+                            + "); check the free disk space",
                     e);
         }
     }

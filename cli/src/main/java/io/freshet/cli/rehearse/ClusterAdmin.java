@@ -137,7 +137,7 @@ final class ClusterAdmin implements AutoCloseable {
             throw failed(FreshetException.unwrap(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while the cluster was asked", e);
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while waiting for the cluster", e);
         }
     }
 
@@ -146,9 +146,9 @@ final class ClusterAdmin implements AutoCloseable {
         return new FreshetException(
                 isMissing ? ErrorKind.MISSING : ErrorKind.UNAVAILABLE,
                 isMissing
-                        ? "There is no such topic; kafka-topics.sh --list shows all"
-                        : "The cluster refuses or does not answer: " + error.getMessage()
-                                + "; see --bootstrap-server and --command-config",
+                        ? "The topic does not exist; see kafka-topics.sh --list"
+                        : "The request to the cluster failed: " + error.getMessage()
+                                + "; check --bootstrap-server and --command-config",
                 error);
     }
 

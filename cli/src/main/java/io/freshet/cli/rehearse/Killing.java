@@ -25,7 +25,7 @@ record Killing(@Nullable String command, String http, HttpLogin login) {
     /** The broker that answers at the HTTP listener. */
     int spared() {
         if (command == null) {
-            throw Outcome.leftOut("--kill-with names no command that kills a broker");
+            throw Outcome.leftOut("--kill-with is not specified");
         }
         String base = HttpLogin.url(http);
         try {
@@ -38,13 +38,13 @@ record Killing(@Nullable String command, String http, HttpLogin login) {
             if (answer.statusCode() == 200) {
                 return new ObjectMapper().readTree(answer.body()).path("nodeId").asInt();
             }
-            throw Outcome.leftOut("which broker is at " + base + " cannot be told: it answers with the status "
-                    + answer.statusCode());
+            throw Outcome.leftOut(
+                    "cannot identify the broker at " + base + ": it returned HTTP " + answer.statusCode());
         } catch (IOException e) {
-            throw Outcome.failed("the broker at " + base + " does not answer: " + e.getMessage());
+            throw Outcome.failed("the broker at " + base + " did not respond: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw Outcome.failed("interrupted while a broker was asked for its id");
+            throw Outcome.failed("interrupted while requesting the broker ID");
         }
     }
 
@@ -58,16 +58,16 @@ record Killing(@Nullable String command, String http, HttpLogin login) {
             Process process = shell.start();
             if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw Outcome.failed("the command of --kill-with did not end within " + PATIENCE.toSeconds() + " s");
+                throw Outcome.failed("the --kill-with command did not exit within " + PATIENCE.toSeconds() + " s");
             }
             if (process.exitValue() != 0) {
-                throw Outcome.failed("the command of --kill-with ended with the code " + process.exitValue());
+                throw Outcome.failed("the --kill-with command exited with code " + process.exitValue());
             }
         } catch (IOException e) {
-            throw Outcome.failed("the command of --kill-with cannot run: " + e.getMessage());
+            throw Outcome.failed("cannot run the --kill-with command: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw Outcome.failed("interrupted while the command of --kill-with ran");
+            throw Outcome.failed("interrupted while waiting for the --kill-with command");
         }
     }
 }

@@ -59,7 +59,7 @@ final class Rehearsal {
     /** Waits until all that is in the topic now is in the table, too. */
     private String awaitNow() {
         Map<Integer, Long> ends = ends();
-        double seconds = patience.await("the table has not all records", () -> isUpTo(ends, engine.progress()));
+        double seconds = patience.await("the table has not caught up", () -> isUpTo(ends, engine.progress()));
         return Patience.seconds(seconds);
     }
 
@@ -76,16 +76,16 @@ final class Rehearsal {
         for (int i = 0; i < 3; i++) {
             worst = Math.max(worst, awaitNewRecord());
         }
-        return "a new record is a row after " + Patience.seconds(worst) + " at most, of 3 tries; " + rows()
+        return "new records were published within " + Patience.seconds(worst) + " (maximum of 3 attempts); " + rows()
                 + " rows so far";
     }
 
     /** Waits until a record comes; returns the seconds from then until it is in the table. */
     private double awaitNewRecord() {
         Map<Integer, Long> before = ends();
-        patience.await("no records come", () -> !ends().equals(before));
+        patience.await("no new records have arrived", () -> !ends().equals(before));
         Map<Integer, Long> ends = ends();
-        return patience.await("new records do not become rows", () -> isUpTo(ends, engine.progress()));
+        return patience.await("new records have not been published", () -> isUpTo(ends, engine.progress()));
     }
 
     private Map<Integer, Long> ends() {
@@ -94,20 +94,20 @@ final class Rehearsal {
 
     String pause() {
         copy.pause(admin);
-        patience.await("the table still grows", () -> {
+        patience.await("the table is still growing", () -> {
             long before = rows();
             patience.sleep(3L * Copy.LAG_MS);
             return rows() == before;
         });
         long rows = rows();
         long written = writer.written();
-        patience.await("no records come", () -> writer.written() > written + 500);
+        patience.await("no new records have arrived", () -> writer.written() > written + 500);
         if (rows() != rows) {
             throw Outcome.failed("the table grew from " + rows + " to " + rows() + " rows while it was paused");
         }
         copy.resume(admin);
-        return "stood at " + rows + " rows while " + (writer.written() - written) + " records came; had them all "
-                + awaitNow() + " after it went on";
+        return "stayed at " + rows + " rows while " + (writer.written() - written) + " records arrived; caught up "
+                + awaitNow() + " after resuming";
     }
 
     String move() {
@@ -115,17 +115,18 @@ final class Rehearsal {
         int from = admin.leader(copy.topic());
         Optional<Integer> to = brokers.stream().filter(id -> id != from).findFirst();
         if (to.isEmpty()) {
-            throw Outcome.leftOut("the cluster has one broker");
+            throw Outcome.leftOut("the cluster has only one broker");
         }
         long refused = writer.refused();
         double there = moveTo(to.get());
         String after = awaitNow();
         double back = moveTo(from);
         return "broker " + to.get() + " took over from " + from + " in " + Patience.seconds(there)
-                + ", the table had all records "
-                + after + " later; back in " + Patience.seconds(back) + " and " + awaitNow() + "; "
+                + ", the table caught up "
+                + after + " later; moved back in " + Patience.seconds(back) + " and caught up " + awaitNow()
+                + " later; "
                 + (writer.refused() - refused)
-                + " records refused";
+                + " records rejected";
     }
 
     String kill(Killing killing) {
@@ -135,21 +136,21 @@ final class Rehearsal {
             leader = admin.brokers().stream()
                     .filter(id -> id != spared)
                     .findFirst()
-                    .orElseThrow(() -> Outcome.leftOut("the cluster has one broker"));
+                    .orElseThrow(() -> Outcome.leftOut("the cluster has only one broker"));
             moveTo(leader);
         }
         int victim = leader;
         long refused = writer.refused();
         killing.kill(victim);
         AtomicInteger successor = new AtomicInteger();
-        double seconds = patience.await("nobody takes over from the killed broker " + victim, () -> {
+        double seconds = patience.await("no broker has taken over from the killed broker " + victim, () -> {
             int now = admin.leader(copy.topic());
             successor.set(now);
             return now >= 0 && now != victim;
         });
-        return "broker " + victim + " was killed, and broker " + successor.get() + " had taken over "
-                + Patience.seconds(seconds) + " after the command ended; the table had all records " + awaitNow()
-                + " later; " + (writer.refused() - refused) + " records refused";
+        return "broker " + victim + " was killed, and broker " + successor.get() + " took over "
+                + Patience.seconds(seconds) + " after the command exited; the table caught up " + awaitNow()
+                + " later; " + (writer.refused() - refused) + " records rejected";
     }
 
     /** What the table would cost at the pace of the original, beside the room that its rows take. */
@@ -162,7 +163,7 @@ final class Rehearsal {
         double perMonth = SECONDS_PER_MONTH * 1000 / Math.max(lagMs, 1);
         String measured = String.format(
                 Locale.ROOT,
-                "%d commits wrote %d objects, %.1f each, and %.1f MB of rows",
+                "%d commits wrote %d objects (%.1f per commit) and %.1f MB of rows",
                 written.commits(),
                 written.objects(),
                 objects,
@@ -171,7 +172,7 @@ final class Rehearsal {
                 + admin.brokerSetting("cost.price.thousand.writes")
                         .map(price -> String.format(
                                 Locale.ROOT,
-                                "; with table.lag.ms=%d requests cost up to %.2f %s a month",
+                                "; with table.lag.ms=%d requests cost up to %.2f %s per month",
                                 lagMs,
                                 perMonth * objects / 1000 * Double.parseDouble(price),
                                 admin.brokerSetting("cost.price.currency").orElse("")))
@@ -180,7 +181,8 @@ final class Rehearsal {
 
     private double moveTo(int broker) {
         admin.move(copy.topic(), copy.partitions(), broker);
-        return patience.await("broker " + broker + " does not lead", () -> admin.leader(copy.topic()) == broker);
+        return patience.await(
+                "broker " + broker + " has not become the leader", () -> admin.leader(copy.topic()) == broker);
     }
 
     String evolve() {
@@ -192,19 +194,19 @@ final class Rehearsal {
             }
             throw e;
         }
-        String first = "the column " + COLUMN + " came from outside; all records were rows " + awaitNow() + " later";
+        String first = "another engine added the column " + COLUMN + "; the table caught up " + awaitNow() + " later";
         if (!copy.isJson()) {
             return first;
         }
         String field = COLUMN + "_field";
         writer.write(("{\"" + field + "\": \"x\"}").getBytes(StandardCharsets.UTF_8));
-        double seconds = patience.await("a new field makes no column", () -> engine.hasColumn(field));
-        return first + "; the new field " + field + " was a column after " + Patience.seconds(seconds);
+        double seconds = patience.await("the new field has not become a column", () -> engine.hasColumn(field));
+        return first + "; the new field " + field + " became a column after " + Patience.seconds(seconds);
     }
 
     String sendBadRecords() {
         byte[] bad = copy.badValue()
-                .orElseThrow(() -> Outcome.leftOut("every record fits into the format " + copy.format()));
+                .orElseThrow(() -> Outcome.leftOut("every record is valid in the format " + copy.format()));
         long before = sum(PartitionProgress::deadLetters);
         for (int i = 0; i < BAD_RECORDS; i++) {
             writer.write(bad);
@@ -212,9 +214,9 @@ final class Rehearsal {
         awaitNow();
         long letters = sum(PartitionProgress::deadLetters) - before;
         if (letters < BAD_RECORDS) {
-            throw Outcome.failed(BAD_RECORDS + " bad records made " + letters + " dead letters");
+            throw Outcome.failed(BAD_RECORDS + " invalid records produced " + letters + " dead letters");
         }
-        return BAD_RECORDS + " bad records became dead letters, and the others rows";
+        return BAD_RECORDS + " invalid records became dead letters, and the other records became rows";
     }
 
     /** At a pace at which somebody else can come in between. */
@@ -233,9 +235,9 @@ final class Rehearsal {
         copy.setLag(admin, Copy.LAG_MS);
         if (before == 0) {
             throw Outcome.failed(
-                    "in " + COMPACTIONS + " tries the publisher always came first, and no file could be rewritten");
+                    "no file was rewritten: the publisher committed first in all " + COMPACTIONS + " attempts");
         }
-        return before + " files became " + after + " while " + (rows() - rows) + " rows came";
+        return "compacted " + before + " files into " + after + " while " + (rows() - rows) + " rows were added";
     }
 
     String rollBack() {
@@ -245,20 +247,20 @@ final class Rehearsal {
         engine.rollBack(target.id());
         String seconds = awaitNow();
         if (rows() < rows) {
-            throw Outcome.failed("there were " + rows + " rows, and now there are " + rows());
+            throw Outcome.failed("the row count dropped from " + rows + " to " + rows());
         }
-        return "back to offsets " + new TreeMap<>(target.nextOffsets())
-                + ", and from there each record again; complete after " + seconds;
+        return "rolled back to offsets " + new TreeMap<>(target.nextOffsets())
+                + " and republished all later records; caught up after " + seconds;
     }
 
     String backfill(TableCommands commands) {
         requireAppend();
         TableCommands.Answer done = commands.run("backfill", "--from", "100");
         if (done.code() != 0) {
-            throw Outcome.failed("freshet table backfill says: " + done.error());
+            throw Outcome.failed("freshet table backfill failed: " + done.error());
         }
-        return done.json().path("rows") + " rows from offset 100 on in the place of "
-                + done.json().path("replaced");
+        return done.json().path("rows") + " rows, starting at offset 100, replaced "
+                + done.json().path("replaced") + " old rows";
     }
 
     /** While it runs, if it does not end before. */
@@ -281,19 +283,19 @@ final class Rehearsal {
                         .path("aborted")
                         .asBoolean();
             }
-            patience.await("the backfill does not end", backfill::isDone);
+            patience.await("the backfill has not finished", backfill::isDone);
             if (isAborted
                     && !backfill.isCompletedExceptionally()
                     && backfill.join().code() != 0) {
-                return "a backfill was aborted in the middle, and changed nothing";
+                return "a running backfill was aborted and changed nothing";
             }
         }
-        throw Outcome.leftOut("each of " + ABORTS + " backfills was done before it could be aborted");
+        throw Outcome.leftOut("all " + ABORTS + " backfills finished before they could be aborted");
     }
 
     private void requireAppend() {
         if (copy.settings().getOrDefault("table.mode", "append").equals("upsert")) {
-            throw Outcome.leftOut("rows of this table replace others, and a backfill cannot do that");
+            throw Outcome.leftOut("backfill does not support upsert tables");
         }
     }
 

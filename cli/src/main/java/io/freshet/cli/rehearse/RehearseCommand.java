@@ -31,12 +31,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rehearse",
         description = {
-            "Tries on a copy of a topic and its table what may happen to them: a pause, another broker, new columns,"
-                    + " bad records, compaction by others, a rollback. Records keep coming meanwhile. Then it proves that"
-                    + " each is there once.",
-            "The topic is only read. The copy gets its newest 1,000 records, again and again, and is deleted at the"
-                    + " end, and on Ctrl-C.",
-            "Exit code 0: all held, 1: something did not, 2: could not run."
+            "Tests operations and failures on a copy of a topic and its table: a pause, a leader change, new columns,"
+                    + " invalid records, compaction by another engine, a rollback and backfills. Records are produced"
+                    + " throughout, and the last step verifies that each was published exactly once.",
+            "The original topic is only read. Its newest 1,000 records are written to the copy repeatedly. The copy"
+                    + " is deleted at the end, and on Ctrl-C.",
+            "Exit codes: 0 no step failed, 1 a step failed, 2 could not run."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -56,21 +56,22 @@ public final class RehearseCommand implements Callable<Integer> {
             names = "--bootstrap-server",
             paramLabel = "HOST:PORT",
             defaultValue = "localhost:9092",
-            description = "Any broker of the cluster (${DEFAULT-VALUE}).")
+            description = "The broker to connect to (default: ${DEFAULT-VALUE}).")
     String bootstrap;
 
     @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
             defaultValue = "localhost:8080",
-            description = "HTTP listener of any broker (${DEFAULT-VALUE}).")
+            description = "The HTTP listener of any broker (default: ${DEFAULT-VALUE}).")
     String http;
 
     @Option(
             names = "--kill-with",
             paramLabel = "COMMAND",
             description =
-                    "Shell command that kills the broker whose id is in FRESHET_BROKER. Without it none is killed.")
+                    "A shell command that kills the broker whose ID is in the environment variable FRESHET_BROKER."
+                            + " Without this option, no broker is killed.")
     @Nullable
     String killWith;
 
@@ -100,7 +101,8 @@ public final class RehearseCommand implements Callable<Integer> {
                 if (e.kind() == ErrorKind.INTERNAL && !stop.isGiven()) {
                     throw e;
                 }
-                print.progress("freshet: " + (stop.isGiven() ? "Stopped before the end" : e.getMessage()));
+                print.progress("freshet: "
+                        + (stop.isGiven() ? "The rehearsal was stopped before it finished" : e.getMessage()));
                 return COULD_NOT_RUN;
             }
         }
@@ -117,7 +119,7 @@ public final class RehearseCommand implements Callable<Integer> {
         String id = Long.toHexString(Randomness.secure().nextLong() >>> 32);
         Map<String, String> original = admin.settings(topic);
         Copy copy = Copy.of(topic, partitions, original, id);
-        print.text("Rehearsing with the topic %s and the table %s", copy.topic(), copy.table());
+        print.text("Rehearsing with topic %s and table %s", copy.topic(), copy.table());
         print.table(scorecard);
         HttpLogin login = HttpLogin.of(client.file().orElse(null));
         CatalogAddress catalog = Catalogs.at(http, login);
@@ -195,8 +197,8 @@ public final class RehearseCommand implements Callable<Integer> {
                 patience.sleep(LOOK_MS);
             }
         } catch (RuntimeException e) {
-            print.progress("freshet: Not all of the copy could be deleted (" + e.getMessage() + "); delete the topic "
-                    + copy.topic() + " and the table " + copy.table() + " yourself");
+            print.progress("freshet: Failed to delete the copy completely (" + e.getMessage() + "); delete the topic "
+                    + copy.topic() + " and the table " + copy.table() + " manually");
         }
     }
 }

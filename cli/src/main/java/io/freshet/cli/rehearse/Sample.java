@@ -51,14 +51,12 @@ final class Sample {
                 empty = found.size() == before ? empty + 1 : 0;
             }
         } catch (KafkaException e) {
-            throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Cannot read the topic " + topic + ": " + e.getMessage(), e);
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "Cannot read topic " + topic + ": " + e.getMessage(), e);
         }
         if (found.isEmpty()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The topic " + topic
-                            + " has no records that a rehearsal could copy; write some, or name another --topic");
+                    "Topic " + topic + " has no records to copy; produce some records, or specify another --topic");
         }
         return found;
     }

@@ -31,7 +31,7 @@ final class TableCommands {
     Answer run(String name, String... words) {
         CommandLine line = new CommandLine(new TableCommand());
         if (!line.getSubcommands().containsKey(name)) {
-            throw Outcome.leftOut("there is no command for it yet");
+            throw Outcome.leftOut("the command is not available");
         }
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

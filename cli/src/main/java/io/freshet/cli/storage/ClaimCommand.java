@@ -22,11 +22,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "claim",
         description = {
-            "Hands an object store to a cluster, or accepts that objects in it are lost.",
-            "Shows whose the store is and what it holds. Changes that only if the words for it are given: --from for a",
-            "store that belongs to another cluster, --accept-loss for one that is not what the cluster left there.",
-            "No node may run on the store meanwhile. May be repeated.",
-            "Exit code 0: the store is the cluster's, 1: nothing was changed, a word is missing, 2: could not run."
+            "Assigns an object store to a cluster, or accepts the loss of objects in it.",
+            "Shows the owner and the contents of the store. A change requires explicit confirmation: --from if the"
+                    + " store belongs to another cluster, or --accept-loss if it does not contain what the cluster"
+                    + " wrote to it.",
+            "Stop all nodes that use the store first. It is safe to run the command again.",
+            "Exit codes: 0 the store belongs to the cluster, 1 nothing changed because --from or --accept-loss is"
+                    + " required, 2 could not run."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -43,11 +45,14 @@ final class ClaimCommand implements Callable<Integer> {
     @Option(
             names = "--cluster-id",
             paramLabel = "ID",
-            description = "The cluster that is to own the store (default: that of --config's metadata directory).")
+            description = "The ID of the new owner (default: the cluster ID in the metadata directory of --config).")
     @Nullable
     String clusterId;
 
-    @Option(names = "--from", paramLabel = "ID", description = "The cluster that owns the store and gives it up.")
+    @Option(
+            names = "--from",
+            paramLabel = "ID",
+            description = "The ID of the cluster that currently owns the store and will lose it.")
     @Nullable
     String from;
 
@@ -55,7 +60,8 @@ final class ClaimCommand implements Callable<Integer> {
             names = "--accept-loss",
             paramLabel = "OBJECT",
             description =
-                    "Objects with ids up to this one may be missing, and nobody asks for them at a start; 0: none is.")
+                    "Accept that objects with IDs up to this one may be missing, and skip them in the startup check;"
+                            + " 0 means that none is missing.")
     @Nullable
     Long acceptLoss;
 
@@ -92,14 +98,15 @@ final class ClaimCommand implements Callable<Integer> {
             if (!clusterId.matches("[A-Za-z0-9_-]{1,100}")) {
                 throw new FreshetException(
                         ErrorKind.INVALID,
-                        "'" + clusterId + "' is no cluster id; take it from the refused start's message");
+                        "'" + clusterId + "' is not a valid cluster ID; use the ID from the startup error message");
             }
             return clusterId;
         }
         if (storeOption.config == null) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "No cluster is named; give --cluster-id ID, or --config FILE of one of its nodes");
+                    "No cluster is specified; use --cluster-id ID, or --config FILE with the configuration of one of"
+                            + " its nodes");
         }
         return MetadataFormat.clusterId(
                 ServerConfig.load(storeOption.config, Map.of()).metadataDirectory());
@@ -125,10 +132,11 @@ final class ClaimCommand implements Callable<Integer> {
         boolean isAll = !claim.hasMoreObjects();
         print.text("Object store %s", store.describe());
         print.text(
-                "  belongs to: %s", claim.oldOwner().map(id -> "cluster " + id).orElse("nobody that it names"));
-        print.text("  is to belong to: cluster %s", newOwner);
+                "  current owner: %s",
+                claim.oldOwner().map(id -> "cluster " + id).orElse("none"));
+        print.text("  new owner: cluster %s", newOwner);
         print.text(
-                "  holds: %s%d objects%s",
+                "  contents: %s%d objects%s",
                 isAll ? "" : "more than ",
                 claim.objects().size(),
                 claim.objects().stream().mapToLong(ObjectStat::modifiedAtMs).max().stream()
@@ -144,13 +152,16 @@ final class ClaimCommand implements Callable<Integer> {
                 + (accepted == 0 ? "" : ", which accepts that objects up to " + accepted + " may be missing");
         return switch (outcome) {
             case CHANGED -> "Done: the store belongs to " + owner + ".";
-            case UNCHANGED -> "It is so already: the store belongs to " + owner + ".";
+            case UNCHANGED -> "No change is needed: the store already belongs to " + owner + ".";
             case NEEDS_FROM ->
-                "Nothing was changed. What cluster " + oldOwner
-                        + " has in the store is lost to it, and deleted in time. If no node of it runs or will be started again, repeat with: --from "
+                "Nothing was changed. Cluster " + oldOwner
+                        + " would lose its data in this store, and that data would eventually be deleted. If none of"
+                        + " its nodes is running or will be restarted, retry with: --from "
                         + oldOwner;
             case NEEDS_ACCEPT_LOSS ->
-                "Nothing was changed. A start claims a store that names nobody by itself, if it holds what the cluster knows. If it was refused, and what is missing is lost for good, repeat with the --accept-loss that it named";
+                "Nothing was changed. At startup, a node automatically claims a store that has no owner if the store"
+                        + " contains the cluster's objects. If startup failed and the missing objects are permanently"
+                        + " lost, retry with the --accept-loss value from the error message";
         };
     }
 }

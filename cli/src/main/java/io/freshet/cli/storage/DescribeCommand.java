@@ -17,26 +17,28 @@ import picocli.CommandLine.Parameters;
 /** {@code freshet storage describe TOPIC}: where a topic's bytes are. */
 @Command(
         name = "describe",
-        description = "Shows where a topic's bytes are: streams, segments, objects, and what only the WAL holds.",
+        description =
+                "Shows where a topic's data is stored: its streams, segments and objects, and the data that is only"
+                        + " in the WAL.",
         mixinStandardHelpOptions = true)
 final class DescribeCommand implements Callable<Integer> {
     @Mixin
     Printing print;
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic to describe.")
     String topic;
 
     @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
             defaultValue = "localhost:8080",
-            description = "HTTP listener of a running node (default: ${DEFAULT-VALUE}).")
+            description = "The HTTP listener of a running node (default: ${DEFAULT-VALUE}).")
     String http;
 
     @Mixin
     HttpLogin login;
 
-    @Option(names = "--partition", paramLabel = "N", defaultValue = "-1", description = "This partition only.")
+    @Option(names = "--partition", paramLabel = "N", defaultValue = "-1", description = "Describe only this partition.")
     int partition;
 
     @SuppressWarnings("NullAway.Init")
@@ -95,6 +97,6 @@ final class DescribeCommand implements Callable<Integer> {
     }
 
     private static String orUnknown(long value, String unit) {
-        return value < 0 ? "known to the owner only" : value + unit;
+        return value < 0 ? "known only to the leader" : value + unit;
     }
 }

@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
 /** {@code freshet storage dump OBJECT}: what one object holds, and every damage in it. */
 @Command(
         name = "dump",
-        description = "Shows what one object or WAL slot holds, and every damage in it. Exit code 1 on damage.",
+        description = "Shows the contents of an object or WAL slot, and reports any damage. Exits with code 1 if it is"
+                + " damaged.",
         mixinStandardHelpOptions = true)
 final class DumpCommand implements Callable<Integer> {
     @Mixin
@@ -37,20 +38,20 @@ final class DumpCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "OBJECT",
-            description = "An object id, a key (data/… or wal/…), or a local file.")
+            description = "An object ID, a key (data/… or wal/…), or a local file.")
     String object;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
             defaultValue = "data",
-            description = "Data directory of freshet up, for its objects (default: ${DEFAULT-VALUE}).")
+            description = "Read objects from this data directory of freshet up (default: ${DEFAULT-VALUE}).")
     Path data;
 
-    @Option(names = "--records", description = "Lists the record batches too.")
+    @Option(names = "--records", description = "Also list the record batches.")
     boolean records;
 
-    @Option(names = "--tail-only", description = "Does not read the data blocks.")
+    @Option(names = "--tail-only", description = "Do not read the data blocks.")
     boolean tailOnly;
 
     @SuppressWarnings("NullAway.Init")
@@ -68,13 +69,14 @@ final class DumpCommand implements Callable<Integer> {
         if (!isKey && !isId) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "'" + object + "' is no object id, no key that begins with data/ or wal/, and no file; correct it");
+                    "'" + object + "' is not an object ID, a key that starts with data/ or wal/, or an existing file");
         }
         String key = isId ? ObjectKeys.dataKey(Long.parseLong(object)) : object;
         try (OpenStore store = OpenStore.open(uri())) {
             ObjectStat stat = store.stat(key)
                     .orElseThrow(() -> new FreshetException(
-                            ErrorKind.MISSING, store.describe() + " has no object " + key + "; check id and bucket"));
+                            ErrorKind.MISSING,
+                            store.describe() + " has no object " + key + "; check the ID and the bucket"));
             return dump(key, store.bytes(key, stat.sizeBytes()), ObjectName.of(key));
         }
     }
@@ -85,8 +87,8 @@ final class DumpCommand implements Callable<Integer> {
                 .or(() -> StoreOption.inDirectory(data))
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.INVALID,
-                        "No object store is named and " + data
-                                + " holds none; give --bucket URI, --config FILE or --data DIR"));
+                        "No object store is specified, and " + data
+                                + " does not contain one; use --bucket URI, --config FILE or --data DIR"));
     }
 
     /** A file in a folder that is an object store ends like its key; any other name says nothing. */
@@ -137,7 +139,7 @@ final class DumpCommand implements Callable<Integer> {
         }
 
         private static FreshetException failed(IOException e) {
-            return new FreshetException(ErrorKind.UNAVAILABLE, "The file cannot be read: " + e.getMessage(), e);
+            return new FreshetException(ErrorKind.UNAVAILABLE, "Cannot read the file: " + e.getMessage(), e);
         }
     }
 }

@@ -20,8 +20,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "end-wal",
         description = {
-            "Ends the S3 WAL of a dead broker at a slot that the bucket has lost and nobody can restore.",
-            "The records of that slot and of all slots behind it are given up. Exit code 1 if nothing was written."
+            "Ends the S3 WAL of a failed broker at a slot (a WAL object) that is missing from the bucket and cannot"
+                    + " be restored.",
+            "The records in that slot and in all later slots are discarded. Exits with code 1 if nothing was written."
         },
         mixinStandardHelpOptions = true)
 final class EndWalCommand implements Callable<Integer> {
@@ -31,10 +32,16 @@ final class EndWalCommand implements Callable<Integer> {
     @Mixin
     StoreOption storeOption;
 
-    @Parameters(index = "0", paramLabel = "SLOT", description = "Key of the lost slot (wal/…), as the log names it.")
+    @Parameters(
+            index = "0",
+            paramLabel = "SLOT",
+            description = "The key of the missing slot (wal/…), as shown in the broker log.")
     String slot;
 
-    @Option(names = "--accept-loss", description = "Does it. Without it, the command tells what would be given up.")
+    @Option(
+            names = "--accept-loss",
+            description =
+                    "Confirm the data loss. Without this option, the command only reports what would be discarded.")
     boolean acceptLoss;
 
     @SuppressWarnings("NullAway.Init")
@@ -46,23 +53,23 @@ final class EndWalCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ObjectKeys.Slot key = ObjectKeys.slot(slot)
-                .orElseThrow(
-                        () -> new FreshetException(
-                                ErrorKind.INVALID,
-                                "'" + slot
-                                        + "' is no key of a WAL slot; take it from the broker's log (wal/<broker>/<epoch>/<slot>)"));
+                .orElseThrow(() -> new FreshetException(
+                        ErrorKind.INVALID,
+                        "'" + slot + "' is not the key of a WAL slot; use the key from the broker log"
+                                + " (wal/<broker>/<epoch>/<slot>)"));
         try (OpenStore store = OpenStore.open(storeOption.required())) {
             MissingSlot missing = MissingSlot.find(store, key);
             long behind = missing.laterSlots();
             boolean isEnded = acceptLoss && missing.endWal();
             if (isEnded) {
                 print.text(
-                        "%s: the WAL ends here; %d slots behind it are given up. Brokers go on by themselves",
+                        "%s: the WAL now ends at this slot, and %d later slots are discarded. Brokers resume recovery"
+                                + " automatically",
                         slot, behind);
             } else {
                 print.text(
-                        "%s is missing, and %d slots lie behind it. Nothing was written: restore the object, or repeat"
-                                + " with --accept-loss to give up its records and theirs",
+                        "%s is missing, and %d later slots exist. Nothing was written: restore the object, or retry"
+                                + " with --accept-loss to discard the records in this slot and in the later slots",
                         slot, behind);
             }
             print.json(new Report(slot, behind, isEnded));

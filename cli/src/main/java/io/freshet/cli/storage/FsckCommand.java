@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "fsck",
         description = {
-            "Verifies that the objects of a running node are there and sound, and that manifests and objects agree.",
-            "With --rebuild: reconstructs the metadata of a lost quorum from a bucket, into a new data directory.",
-            "Nothing in the bucket is ever changed. Exit code 0: clean, 1: findings, 2: could not run."
+            "Verifies that the objects of a running node exist, are intact, and match the manifests.",
+            "With --rebuild, reconstructs the metadata of a lost quorum from a bucket into a new data directory.",
+            "The bucket is never modified. Exit codes: 0 clean, 1 problems were found, 2 could not run."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -39,26 +39,26 @@ final class FsckCommand implements Callable<Integer> {
             names = "--http",
             paramLabel = "HOST:PORT",
             defaultValue = "localhost:8080",
-            description = "HTTP listener of a running node (default: ${DEFAULT-VALUE}).")
+            description = "The HTTP listener of a running node (default: ${DEFAULT-VALUE}).")
     String http;
 
     @Mixin
     HttpLogin login;
 
-    @Option(names = "--deep", description = "Reads every byte: checks all blocks and Kafka's CRC of every batch.")
+    @Option(names = "--deep", description = "Read all data, and verify every block and the CRC of every record batch.")
     boolean deep;
 
     @Option(
             names = "--threads",
             paramLabel = "N",
             defaultValue = "8",
-            description = "Objects read at a time (default: ${DEFAULT-VALUE}).")
+            description = "The number of objects to read in parallel (default: ${DEFAULT-VALUE}).")
     int threads;
 
-    @Option(names = "--rebuild", description = "Reconstructs metadata from --bucket into --data.")
+    @Option(names = "--rebuild", description = "Reconstruct the metadata from --bucket into --data.")
     boolean rebuild;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Rebuild: a data directory that is new or empty.")
+    @Option(names = "--data", paramLabel = "DIR", description = "With --rebuild: a new or empty data directory.")
     @Nullable
     Path data;
 
@@ -66,29 +66,36 @@ final class FsckCommand implements Callable<Integer> {
             names = "--node-id",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Rebuild: the new node's id (default: ${DEFAULT-VALUE}, as freshet up has it).")
+            description =
+                    "With --rebuild: the ID of the new node (default: ${DEFAULT-VALUE}, the ID that freshet up uses).")
     int nodeId;
 
-    @Option(names = "--cluster-id", paramLabel = "ID", description = "Rebuild: the cluster's id (default: a new one).")
+    @Option(
+            names = "--cluster-id",
+            paramLabel = "ID",
+            description = "With --rebuild: the cluster ID (default: a new ID).")
     @Nullable
     String clusterId;
 
     @Option(
             names = "--map",
             paramLabel = "FILE",
-            description = "Rebuild: JSON with names of topics: "
-                    + "[{\"streamId\":1,\"topic\":\"orders\",\"partition\":0}, …].")
+            description = "With --rebuild: a JSON file that maps streams to topic partitions:"
+                    + " [{\"streamId\":1,\"topic\":\"orders\",\"partition\":0}, …].")
     @Nullable
     Path map;
 
     @Option(
             names = "--warehouse",
             paramLabel = "URI",
-            description = "Rebuild: the store of tables, if table.warehouse.uri names another one than --bucket.")
+            description =
+                    "With --rebuild: the object store of the tables, if table.warehouse.uri differs from --bucket.")
     @Nullable
     String warehouse;
 
-    @Option(names = "--accept-loss", description = "Rebuild: goes on although objects are damaged or logs have gaps.")
+    @Option(
+            names = "--accept-loss",
+            description = "With --rebuild: continue even if objects are damaged or logs have gaps.")
     boolean acceptLoss;
 
     @SuppressWarnings("NullAway.Init")
@@ -121,14 +128,16 @@ final class FsckCommand implements Callable<Integer> {
 
     private void printVerified(Fsck.Report report, long orphanGraceMs) {
         print.text(
-                "%d objects (%d bytes), %d streams, %d segments, %d slots of %d S3 WALs verified%s; %d retired objects wait for deletion, %d unknown ones are younger than the orphan grace of %d ms",
+                "%d objects (%d bytes), %d streams, %d segments, %d slots of %d S3 WALs verified%s; %d retired"
+                        + " objects are pending deletion, %d unknown objects are within the orphan grace period of %d"
+                        + " ms",
                 report.objects(),
                 report.objectBytes(),
                 report.streams(),
                 report.segments(),
                 report.slots(),
                 report.wals(),
-                report.deep() ? " to the last byte" : "",
+                report.deep() ? " in full" : "",
                 report.retiredObjects(),
                 report.youngUnknownObjects(),
                 orphanGraceMs);
@@ -138,7 +147,7 @@ final class FsckCommand implements Callable<Integer> {
     private int rebuild() {
         if (data == null) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "--rebuild needs --data DIR, a new directory for the metadata; name one");
+                    ErrorKind.INVALID, "--rebuild requires --data DIR, a new directory for the metadata");
         }
         String uri = storeOption.required();
         try (OpenStore store = OpenStore.open(uri)) {
@@ -166,7 +175,7 @@ final class FsckCommand implements Callable<Integer> {
         }
         report.tables().forEach(table -> print.text("%s: table, %s", table.name(), table.metadata()));
         print.text(
-                "%d streams from %d of %d objects; %d WAL slots will be recovered by the node's first start",
+                "%d streams from %d of %d objects; %d WAL slots will be recovered when the node first starts",
                 report.streams().size(), report.objectsUsed(), report.objectsRead(), report.slotsRead());
     }
 
@@ -174,12 +183,14 @@ final class FsckCommand implements Callable<Integer> {
         Rebuild.Report report = result.report();
         if (!report.written()) {
             print.text(
-                    "Nothing was written: %d findings mean loss. Restore what is missing, or repeat with --accept-loss.",
+                    "Nothing was written: %d findings indicate data loss. Restore the missing objects, or retry with"
+                            + " --accept-loss.",
                     report.findingCount());
             return;
         }
         print.text(
-                "Wrote the metadata of cluster %s, node %d, to %s. Start with: bin/freshet up --data %s --bucket '%s'%s",
+                "Wrote the metadata of cluster %s, node %d, to %s. Start with: bin/freshet up --data %s --bucket"
+                        + " '%s'%s",
                 report.clusterId(),
                 report.nodeId(),
                 options.data(),
@@ -188,7 +199,8 @@ final class FsckCommand implements Callable<Integer> {
                 result.hasMirror() ? " --override metadata.mirror=off" : "");
         result.formerOwner()
                 .ifPresent(id -> print.text(
-                        "That start takes the store over from cluster %s, whose nodes are refused from then on: make sure that none of them runs.",
+                        "On startup, the node takes over the store from cluster %s, whose nodes are then rejected."
+                                + " Make sure that none of them is running.",
                         id));
     }
 }

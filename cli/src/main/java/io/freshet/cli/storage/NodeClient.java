@@ -137,12 +137,13 @@ final class NodeClient implements NodeStorage {
         } catch (IOException | IllegalArgumentException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "No answer from a node at " + HttpLogin.url(address) + " (" + e
-                            + "); name the host:port of its http.listener with --http",
+                    "No response from a node at " + HttpLogin.url(address) + " (" + e
+                            + "); specify the host:port of its http.listener with --http",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while asking " + address, e);
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "Interrupted while waiting for a response from " + address, e);
         }
     }
 
@@ -155,7 +156,7 @@ final class NodeClient implements NodeStorage {
         };
         return new FreshetException(
                 kind,
-                "The node at " + HttpLogin.url(address) + " answered " + response.statusCode() + " to /api/storage"
-                        + path + ": " + response.body());
+                "The node at " + HttpLogin.url(address) + " returned HTTP " + response.statusCode()
+                        + " for /api/storage" + path + ": " + response.body());
     }
 }

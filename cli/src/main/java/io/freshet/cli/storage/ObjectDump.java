@@ -75,7 +75,7 @@ final class ObjectDump {
         print.text(
                 "Blocks: %d%s",
                 layout.blocks().size(),
-                layout.isIndexRead() ? "" : " (found by their own headers: the index is unreadable)");
+                layout.isIndexRead() ? "" : " (located by their block headers because the index is unreadable)");
         List<Block> blocks = blocks(inspector, layout, damages);
         List<Trailer> trailers =
                 layout.segments().stream().map(ObjectDump::trailer).toList();
@@ -140,7 +140,8 @@ final class ObjectDump {
 
     private void printBatch(BatchSummary batch) {
         print.text(
-                "    batch at %d: offsets [%d, %d), %d records, %d bytes, timestamps %d to %d, epoch %d, %s, producer %s%s%s%s",
+                "    batch at %d: offsets [%d, %d), %d records, %d bytes, timestamps %d to %d, epoch %d, %s, producer"
+                        + " %s%s%s%s",
                 batch.position(),
                 batch.baseOffset(),
                 batch.endOffset(),
@@ -155,7 +156,7 @@ final class ObjectDump {
                         : batch.producerId() + "/" + batch.producerEpoch() + " from sequence " + batch.baseSequence(),
                 batch.isTransactional() ? ", transactional" : "",
                 batch.isControl() ? ", control" : "",
-                batch.isCrcRight() ? "" : ", CRC WRONG");
+                batch.isCrcRight() ? "" : ", CRC MISMATCH");
     }
 
     private static Trailer trailer(SegmentTrailer trailer) {

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** {@code freshet storage}: the group of commands about storage. */
 @Command(
         name = "storage",
-        description = "Looks at storage, verifies it, and gets it back from a bucket.",
+        description = "Inspects and verifies storage, and recovers a cluster from a bucket.",
         mixinStandardHelpOptions = true,
         subcommands = {
             DescribeCommand.class,

@@ -16,11 +16,14 @@ final class StoreOption {
     @Option(
             names = "--bucket",
             paramLabel = "URI",
-            description = "The object store: s3://name?endpoint=…&region=…&pathStyle=true or file:///folder.")
+            description = "The object store: s3://name?endpoint=…&region=…&pathStyle=true or file:///directory.")
     @Nullable
     String bucket;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "The object store of this server.properties.")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Use the object store configured in this server.properties file.")
     @Nullable
     Path config;
 
@@ -39,7 +42,7 @@ final class StoreOption {
     /** The same for a command that cannot do without. */
     String required() {
         return uri().orElseThrow(() -> new FreshetException(
-                ErrorKind.INVALID, "No object store is named; give --bucket URI or --config FILE"));
+                ErrorKind.INVALID, "No object store is specified; use --bucket URI or --config FILE"));
     }
 
     /** The store in the data directory of {@code freshet up}, if it has one. */

@@ -15,9 +15,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "backfill",
         description = {
-            "Writes a range of the topic into its table again, as the topic's settings say now, and replaces the old"
-                    + " rows in one commit. Publishing goes on meanwhile, and readers see the old rows until the commit.",
-            "If it is stopped or killed, the table is as it was: run it again, or clear away with --abort."
+            "Republishes a range of the topic with the topic's current settings, and replaces the old rows in one"
+                    + " commit. Publishing continues during the backfill, and readers see the old rows until the"
+                    + " commit.",
+            "If the command is stopped or killed, the table is unchanged. Run it again, or clean up with --abort."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -33,28 +34,26 @@ final class BackfillCommand implements Callable<Integer> {
 
     @Option(
             names = "--from",
-            paramLabel = "PLACE",
+            paramLabel = "OFFSET|TIME",
             defaultValue = "earliest",
-            description =
-                    "An offset (100), offsets of partitions (0:100,1:250), a time (2026-03-01T12:00:00Z) or earliest"
-                            + " (default: ${DEFAULT-VALUE}). It begins where a commit has ended, there or before.")
+            description = "The start of the range: an offset (100), per-partition offsets (0:100,1:250), a time"
+                    + " (2026-03-01T12:00:00Z) or earliest (default: ${DEFAULT-VALUE}). It is rounded down to"
+                    + " a commit boundary.")
     String from;
 
     @Option(
             names = "--to",
-            paramLabel = "PLACE",
+            paramLabel = "OFFSET|TIME",
             defaultValue = "latest",
-            description = "The same for the end, which is not written itself (default: ${DEFAULT-VALUE}).")
+            description = "The end of the range, exclusive, in the same format (default: ${DEFAULT-VALUE}).")
     String to;
 
     @Option(
             names = "--accept-dead-letters",
-            description = "Goes on although records that are rows now do not fit any more.")
+            description = "Continue even if records that are currently rows would become dead letters.")
     boolean acceptsDeadLetters;
 
-    @Option(
-            names = "--abort",
-            description = "Ends a backfill of this table, also one that was killed, and deletes its files.")
+    @Option(names = "--abort", description = "Abort a running or killed backfill of this table, and delete its files.")
     boolean isAbort;
 
     private long shown;
@@ -73,14 +72,14 @@ final class BackfillCommand implements Callable<Integer> {
                 print.text(
                         files.isEmpty()
                                 ? "There is no backfill of " + table.name()
-                                : "The backfill of " + table.name() + " is aborted, " + files.get()
-                                        + " files are deleted; the table is as it was");
+                                : "Aborted the backfill of " + table.name() + " and deleted " + files.get()
+                                        + " files; the table is unchanged");
                 print.json(Map.of("aborted", files.isPresent(), "files", files.orElse(0)));
                 return 0;
             }
             Optional<Backfill.Done> done = table.backfill(first, last, acceptsDeadLetters, stop::isGiven, this::tell);
             if (done.isEmpty()) {
-                print.progress("Stopped. The table is as it was");
+                print.progress("Stopped. The table is unchanged");
                 return STOPPED;
             }
             print(table.name(), done.get());
@@ -101,11 +100,11 @@ final class BackfillCommand implements Callable<Integer> {
                 .forEach((partition, range) ->
                         print.text("Partition %d: offsets %d to %d", partition, range.start(), range.end()));
         print.text(
-                "%s: %d rows in the place of %d; %d dead letters, %d skipped",
+                "%s: %d rows replaced %d old rows; %d dead letters, %d skipped",
                 table, done.rows(), done.replaced(), done.deadLetters(), done.skipped());
         if (done.lost() > 0) {
             print.text(
-                    "%d records are lost: the table had counted them, and neither it nor the topic has them any more",
+                    "%d records are lost: they were published earlier, but are no longer in the table or the topic",
                     done.lost());
         }
         print.json(done);

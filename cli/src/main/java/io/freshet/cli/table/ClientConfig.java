@@ -14,7 +14,7 @@ public final class ClientConfig {
     @Option(
             names = "--command-config",
             paramLabel = "FILE",
-            description = "Properties of the Kafka client, such as how to log in.")
+            description = "A Kafka client properties file, for example with authentication settings.")
     @Nullable
     Path file;
 

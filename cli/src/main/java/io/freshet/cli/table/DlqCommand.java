@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** {@code freshet table dlq}: records that did not fit into a table. */
 @Command(
         name = "dlq",
-        description = "Lists records that did not fit into a table, and makes rows of those that fit now.",
+        description = "Lists and replays dead letters: records that could not be written to a table.",
         mixinStandardHelpOptions = true,
         subcommands = {DlqListCommand.class, DlqReplayCommand.class},
         synopsisSubcommandLabel = "COMMAND")

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 /** {@code freshet table dlq list}: records that did not fit, and why. */
 @Command(
         name = "list",
-        description = "Lists records that did not fit into a topic's table, by partition and offset, with the reason.",
+        description = "Lists the dead letters of a topic's table by partition and offset, with the reason for each.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class DlqListCommand implements Callable<Integer> {
@@ -48,7 +48,7 @@ final class DlqListCommand implements Callable<Integer> {
             names = "--limit",
             paramLabel = "N",
             defaultValue = "100",
-            description = "Shows so many at most (default: ${DEFAULT-VALUE}).")
+            description = "The maximum number of dead letters to show (default: ${DEFAULT-VALUE}).")
     int limit;
 
     @SuppressWarnings("NullAway.Init")
@@ -76,7 +76,7 @@ final class DlqListCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (limit < 1) {
-            throw new FreshetException(ErrorKind.INVALID, "--limit must be 1 or more");
+            throw new FreshetException(ErrorKind.INVALID, "--limit must be at least 1");
         }
         LetterFilter filter = letters.filter();
         try (TopicRepair table = repair.open()) {

@@ -15,8 +15,9 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "replay",
         description = {
-            "Makes rows of the dead letters that fit now, each once, in one commit. The others stay, and it says why.",
-            "Run it when the schema or the table was mended. It may be killed and repeated."
+            "Writes the dead letters that are now valid to the table, exactly once and in one commit. The others"
+                    + " remain dead letters, and their reasons are listed.",
+            "Run it after you fix the schema or the table. It is safe to kill the command and run it again."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -38,7 +39,8 @@ final class DlqReplayCommand implements Callable<Integer> {
         try (TopicRepair table = repair.open()) {
             Replay.Done done = table.replay(letters.filter());
             long stay = done.stay().values().stream().mapToLong(Long::longValue).sum();
-            print.text("Dead letters of %2$s: %1$d became rows, %3$d do not fit", done.rows(), table.name(), stay);
+            print.text(
+                    "Dead letters of %2$s: %1$d became rows, %3$d are still invalid", done.rows(), table.name(), stay);
             TextTable reasons = new TextTable(right(""), left(""));
             done.stay().forEach((reason, count) -> reasons.row(count, reason));
             reasons.takeLines().forEach(line -> print.text("  %s", line));

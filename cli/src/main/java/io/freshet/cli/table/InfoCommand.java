@@ -29,7 +29,9 @@ import picocli.CommandLine.Option;
 /** {@code freshet table info}: the tables that the cluster makes of its topics. */
 @Command(
         name = "info",
-        description = "Shows the tables that the cluster makes of its topics (table.enable), and why one is paused.",
+        description =
+                "Shows the status of the tables that the cluster publishes (table.enable), and the reason if one is"
+                        + " paused.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class InfoCommand implements Callable<Integer> {
@@ -44,13 +46,13 @@ final class InfoCommand implements Callable<Integer> {
             names = "--http",
             paramLabel = "HOST:PORT",
             defaultValue = LOCAL,
-            description = "HTTP listener of any broker (${DEFAULT-VALUE}).")
+            description = "The HTTP listener of any broker (default: ${DEFAULT-VALUE}).")
     String http;
 
     @Mixin
     HttpLogin login;
 
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic's.")
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "Show only the table of this topic.")
     @Nullable
     String topic;
 
@@ -64,9 +66,12 @@ final class InfoCommand implements Callable<Integer> {
                 .toList();
         if (states.isEmpty()) {
             print.text(
-                    "%s. Make one: bin/kafka-configs.sh --bootstrap-server HOST:PORT --alter --topic TOPIC --add-config"
-                            + " table.enable=true",
-                    topic == null ? "No topic is a table" : "The topic " + topic + " is no table");
+                    "%s. To create a topic with a table: bin/kafka-topics.sh --bootstrap-server HOST:PORT --create"
+                            + " --topic TOPIC --config table.enable=true%nFor an existing topic: bin/kafka-configs.sh"
+                            + " --bootstrap-server HOST:PORT --alter --topic TOPIC --add-config table.enable=true",
+                    topic == null
+                            ? "No topic is published as a table"
+                            : "Topic " + topic + " is not published as a table");
         } else {
             print.table(rows(states));
         }
@@ -99,22 +104,24 @@ final class InfoCommand implements Callable<Integer> {
                     HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
             if (response.statusCode() != 200) {
                 throw new FreshetException(
-                        ErrorKind.UNAVAILABLE, http + " answers " + response.statusCode() + ": " + response.body());
+                        ErrorKind.UNAVAILABLE,
+                        http + " returned HTTP " + response.statusCode() + ": " + response.body());
             }
             return new ObjectMapper().readValue(response.body(), new TypeReference<List<TableState>>() {});
         } catch (JsonProcessingException | IllegalArgumentException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    http + " is no HTTP listener of a broker: " + e.getMessage() + "; see --http",
+                    http + " is not the HTTP listener of a broker: " + e.getMessage() + "; check --http",
                     e);
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "No broker answers at " + http + " (" + e + "); name its HTTP listener with --http",
+                    "No response from a broker at " + http + " (" + e + "); specify its HTTP listener with --http",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while asking " + http, e);
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "Interrupted while waiting for a response from " + http, e);
         }
     }
 }

@@ -15,7 +15,8 @@ public final class InstantText implements ITypeConverter<Instant> {
         try {
             return Instant.parse(text);
         } catch (DateTimeException e) {
-            throw new TypeConversionException("'" + text + "' is no time; write it as 2026-03-01T12:00:00Z");
+            throw new TypeConversionException(
+                    "'" + text + "' is not a valid time; use the format 2026-03-01T12:00:00Z");
         }
     }
 }

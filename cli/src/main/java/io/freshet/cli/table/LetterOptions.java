@@ -9,19 +9,19 @@ import picocli.CommandLine.Option;
 
 /** Which dead letters a command is for. */
 final class LetterOptions {
-    @Option(names = "--partition", paramLabel = "N", description = "Only those of this partition.")
+    @Option(names = "--partition", paramLabel = "N", description = "Only dead letters from this partition.")
     @Nullable
     Integer partition;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Only those whose reason has this text.")
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Only dead letters whose reason contains this text.")
     @Nullable
     String reason;
 
-    @Option(names = "--from-offset", paramLabel = "N", description = "Only those from this offset on.")
+    @Option(names = "--from-offset", paramLabel = "N", description = "Only dead letters at or after this offset.")
     @Nullable
     Long fromOffset;
 
-    @Option(names = "--to-offset", paramLabel = "N", description = "Only those before this offset.")
+    @Option(names = "--to-offset", paramLabel = "N", description = "Only dead letters before this offset.")
     @Nullable
     Long toOffset;
 
@@ -29,7 +29,7 @@ final class LetterOptions {
             names = "--since",
             paramLabel = "TIME",
             converter = InstantText.class,
-            description = "Only records of this time or later, as in 2026-03-01T12:00:00Z.")
+            description = "Only records with a timestamp at or after this time, such as 2026-03-01T12:00:00Z.")
     @Nullable
     Instant since;
 
@@ -37,7 +37,7 @@ final class LetterOptions {
             names = "--until",
             paramLabel = "TIME",
             converter = InstantText.class,
-            description = "Only records before this time.")
+            description = "Only records with a timestamp before this time.")
     @Nullable
     Instant until;
 

@@ -21,9 +21,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "maintain",
         description = {
-            "Writes small files of a table into larger ones without deleted rows, then fewer manifests, expires old"
-                    + " snapshots (history.expire.* in the table's properties) and deletes files that no snapshot knows.",
-            "Publishers go on meanwhile. Run it every hour or so."
+            "Compacts the small data files of a table and removes deleted rows from them, merges manifests, expires"
+                    + " old snapshots (history.expire.* in the table properties), and deletes orphan files.",
+            "Publishing continues during maintenance. Run it about once an hour."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -45,16 +45,15 @@ final class MaintainCommand implements Callable<Integer> {
             names = "--file-mb",
             paramLabel = "MB",
             defaultValue = "128",
-            description = "What files should have (default: ${DEFAULT-VALUE}).")
+            description = "The target file size (default: ${DEFAULT-VALUE}).")
     int fileMb;
 
     @Option(
             names = "--orphan-hours",
             paramLabel = "HOURS",
             defaultValue = "72",
-            description =
-                    "Files that no snapshot knows are deleted when they are older (default: ${DEFAULT-VALUE}). Younger"
-                            + " ones may belong to a commit that is on its way.")
+            description = "Delete files that no snapshot references once they are older than this (default:"
+                    + " ${DEFAULT-VALUE}). Newer files may belong to a commit in progress.")
     int orphanHours;
 
     @SuppressWarnings("NullAway.Init")
@@ -63,7 +62,7 @@ final class MaintainCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (fileMb < 1 || orphanHours < 1) {
-            throw new FreshetException(ErrorKind.INVALID, "--file-mb and --orphan-hours must be 1 or more");
+            throw new FreshetException(ErrorKind.INVALID, "--file-mb and --orphan-hours must be at least 1");
         }
         Map<String, Upkeep.Done> done;
         try (Warehouse warehouse = Where.open(where, login)) {
@@ -71,7 +70,7 @@ final class MaintainCommand implements Callable<Integer> {
                     warehouse, which.name(), new Upkeep.Limits((long) fileMb << 20, Duration.ofHours(orphanHours)));
         }
         done.forEach((table, what) -> print.text(
-                "%s: %d files became %d, %d manifests %d; %d snapshots expired, %d unknown files deleted",
+                "%s: rewrote %d files into %d and %d manifests into %d; %d snapshots expired, %d orphan files deleted",
                 table,
                 what.filesBefore(),
                 what.filesAfter(),

@@ -15,9 +15,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "pause",
         description = {
-            "Brokers write the topic's table no more, and do not look after it, until freshet table resume. Its topic"
-                    + " goes on, and retention keeps what is no row yet.",
-            "What was read at this moment is still committed."
+            "Pauses publishing and maintenance of a topic's table until freshet table resume. The topic stays"
+                    + " available, and retention keeps unpublished records.",
+            "Records that the publisher has already read are still committed."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -32,7 +32,7 @@ final class PauseCommand implements Callable<Integer> {
             names = "--reason",
             paramLabel = "TEXT",
             defaultValue = "",
-            description = "Why, for others who look at the table.")
+            description = "The reason for the pause, shown in the table's status.")
     String reason;
 
     @SuppressWarnings("NullAway.Init")
@@ -48,7 +48,7 @@ final class PauseCommand implements Callable<Integer> {
                 tables.set(topic.topic, TableKeys.PAUSE, now);
                 print.text("The table of %s is paused", topic.topic);
             } else {
-                print.text("The table of %s was paused already, %s", topic.topic, before);
+                print.text("The table of %s is already paused, %s", topic.topic, before);
             }
             print.json(Map.of("topic", topic.topic, "paused", before.isBlank() ? now : before));
         }

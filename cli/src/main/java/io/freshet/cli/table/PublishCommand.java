@@ -17,9 +17,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "publish",
         description = {
-            "Writes the committed records of a topic into an Iceberg table, each of them once, and follows the topic until it is"
-                    + " stopped (Ctrl-C).",
-            "Start it again at any time, also after a crash: it goes on from where the table is."
+            "Writes the committed records of a topic to an Iceberg table exactly once, and follows the topic until it"
+                    + " is stopped (Ctrl-C).",
+            "You can restart the command at any time, even after a crash. It resumes from the table's committed"
+                    + " offsets."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -34,25 +35,27 @@ final class PublishCommand implements Callable<Integer> {
             names = "--warehouse",
             paramLabel = "DIR",
             required = true,
-            description = "Local folder for tables and their catalog; made if it is new.")
+            description = "The local directory for the tables and their catalog. It is created if it does not exist.")
     Path warehouse;
 
     @Option(
             names = "--table",
             paramLabel = "NAMESPACE.NAME",
-            description = "The table (default: topics.TOPIC, with _ for each dot).")
+            description = "The table name (default: topics.TOPIC, with each dot in the topic name replaced by _).")
     @Nullable
     String table;
 
     @Mixin
     RowOptions rows;
 
-    @Option(names = "--until-caught-up", description = "Ends when the table has all that is in the topic now.")
+    @Option(
+            names = "--until-caught-up",
+            description = "Exit when the table contains all records that are currently in the topic.")
     boolean untilCaughtUp;
 
     @Option(
             names = "--accept-loss",
-            description = "Goes on although the topic has deleted records that were not published yet.")
+            description = "Continue even if unpublished records have been deleted from the topic.")
     boolean acceptLoss;
 
     private long added;
@@ -70,8 +73,8 @@ final class PublishCommand implements Callable<Integer> {
                 .endingWhenCaughtUp(untilCaughtUp)
                 .acceptingLoss(acceptLoss);
         try (StopSignal stop = StopSignal.listen()) {
-            print.progress("Publishing " + source.topic + " to the table " + name + " in " + warehouse
-                    + (untilCaughtUp ? "" : "; Ctrl-C ends it"));
+            print.progress("Publishing " + source.topic + " to table " + name + " in " + warehouse
+                    + (untilCaughtUp ? "" : "; press Ctrl-C to stop"));
             Tables.publish(warehouse, settings, source.settings(), stop::isGiven, this::tell);
             print.text("%d rows added to %s", added, name);
             print.json(new Summary(source.topic, name.toString(), added));
@@ -85,11 +88,11 @@ final class PublishCommand implements Callable<Integer> {
 
     private void tell(CommitReport commit) {
         added += commit.rows();
-        print.progress("Committed " + commit.rows() + " rows, " + commit.totalRows() + " in all"
+        print.progress("Committed " + commit.rows() + " rows, " + commit.totalRows() + " in total"
                 + (commit.deadLetters() == 0
                         ? ""
-                        : "; " + commit.deadLetters() + " did not fit and are in the table "
+                        : "; " + commit.deadLetters() + " invalid records were written to table "
                                 + tableName().deadLetters())
-                + (commit.skipped() == 0 ? "" : "; " + commit.skipped() + " did not fit and were skipped"));
+                + (commit.skipped() == 0 ? "" : "; " + commit.skipped() + " invalid records were skipped"));
     }
 }

@@ -15,7 +15,8 @@ final class RegistryOptions {
     @Option(
             names = "--schema-registry",
             paramLabel = "URL",
-            description = "The schema registry for avro, protobuf and jsonschema, with Confluent's API.")
+            description =
+                    "The URL of a Confluent-compatible schema registry, for the formats avro, protobuf and jsonschema.")
     void registry(String text) {
         settings.put(RowSettings.REGISTRY, text);
     }
@@ -24,8 +25,8 @@ final class RegistryOptions {
             names = "--schema-subject",
             paramLabel = "SUBJECT",
             description =
-                    "All values have the latest schema of this subject, and no id of one (default: each begins with the"
-                            + " id of its schema).")
+                    "Decode all values with the latest schema of this subject; the values must not have a schema ID"
+                            + " prefix (default: each value starts with its schema ID).")
     void subject(String text) {
         settings.put(RowSettings.SUBJECT, text);
     }

@@ -15,7 +15,7 @@ final class RepairOptions {
             names = "--http",
             paramLabel = "HOST:PORT",
             defaultValue = InfoCommand.LOCAL,
-            description = "HTTP listener of any broker (default: ${DEFAULT-VALUE}).")
+            description = "The HTTP listener of any broker (default: ${DEFAULT-VALUE}).")
     String http;
 
     @Mixin

@@ -11,7 +11,9 @@ import picocli.CommandLine.Mixin;
 /** {@code freshet table resume}: a paused table goes on. */
 @Command(
         name = "resume",
-        description = "A table that was paused goes on from where it is: each record becomes a row once.",
+        description =
+                "Resumes publishing of a paused table from its committed offsets. Each record is published exactly"
+                        + " once.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ResumeCommand implements Callable<Integer> {
@@ -29,10 +31,12 @@ final class ResumeCommand implements Callable<Integer> {
         try (TopicTables tables = new TopicTables(topic.settings())) {
             String before = tables.get(topic.topic).settings().getOrDefault(TableKeys.PAUSE, "");
             if (before.isBlank()) {
-                print.text("No operator has paused the table of %s; freshet table info tells how it is", topic.topic);
+                print.text(
+                        "The table of %s was not paused by an operator; see freshet table info for its status",
+                        topic.topic);
             } else {
                 tables.set(topic.topic, TableKeys.PAUSE, null);
-                print.text("The table of %s goes on; it was paused %s", topic.topic, before);
+                print.text("Resumed the table of %s; it was paused %s", topic.topic, before);
             }
             print.json(Map.of("topic", topic.topic, "wasPaused", before));
         }

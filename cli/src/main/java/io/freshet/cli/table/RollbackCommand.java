@@ -22,9 +22,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rollback",
         description = {
-            "Sets a table back to an earlier snapshot, rows and offsets together. Publishing then goes on from there:"
-                    + " all later records become rows again.",
-            "Without --snapshot it lists the snapshots, the newest first, and changes nothing."
+            "Rolls a table back to an earlier snapshot, including its offsets. Publishing resumes from those offsets,"
+                    + " so all later records are published again.",
+            "Without --snapshot, lists the snapshots, newest first, and changes nothing."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -43,7 +43,7 @@ final class RollbackCommand implements Callable<Integer> {
     @ArgGroup(multiplicity = "1")
     WhichTable which;
 
-    @Option(names = "--snapshot", paramLabel = "ID", description = "The snapshot to go back to.")
+    @Option(names = "--snapshot", paramLabel = "ID", description = "The snapshot to roll back to.")
     @Nullable
     Long snapshot;
 
@@ -62,7 +62,7 @@ final class RollbackCommand implements Callable<Integer> {
                 return 0;
             }
             TableSnapshot now = Tables.rollBack(warehouse, which.name(), snapshot);
-            print.text("%s is at snapshot %d again, next offsets %s", which.name(), now.id(), now.nextOffsets());
+            print.text("Rolled back %s to snapshot %d, next offsets %s", which.name(), now.id(), now.nextOffsets());
             print.json(now);
             return 0;
         }

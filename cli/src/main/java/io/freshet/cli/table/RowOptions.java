@@ -21,8 +21,8 @@ final class RowOptions {
             names = "--key-format",
             paramLabel = "FORMAT",
             description =
-                    "What keys are: raw (bytes), string (UTF-8) or json (default: as the table has it; raw if it is"
-                            + " new).")
+                    "The format of record keys: raw (bytes), string (UTF-8), json, or with --schema-registry avro,"
+                            + " protobuf or jsonschema (default: the table's current format; raw for a new table).")
     void keyFormat(String text) {
         settings.put(RowSettings.KEY_FORMAT, text);
     }
@@ -30,7 +30,9 @@ final class RowOptions {
     @Option(
             names = "--value-format",
             paramLabel = "FORMAT",
-            description = "The same for values; their fields become columns.")
+            description =
+                    "The format of record values, with the same choices and default as --key-format. The fields of a"
+                            + " value become columns.")
     void valueFormat(String text) {
         settings.put(RowSettings.VALUE_FORMAT, text);
     }
@@ -38,7 +40,7 @@ final class RowOptions {
     @Option(
             names = "--commit-interval-ms",
             paramLabel = "MS",
-            description = "Rows are to be seen after at most this time (default: 60000).")
+            description = "The target for the maximum time until a record is visible as a row (default: 60000).")
     void lagMs(String text) {
         settings.put(RowSettings.LAG_MS, text);
     }
@@ -46,8 +48,8 @@ final class RowOptions {
     @Option(
             names = "--mode",
             paramLabel = "MODE",
-            description =
-                    "append: each record is a row; upsert: it replaces the row that has its key (default: append).")
+            description = "With append, each record adds a row. With upsert, it replaces the row with the same key"
+                    + " (default: append).")
     void mode(String text) {
         settings.put(RowSettings.MODE, text);
     }
@@ -55,7 +57,7 @@ final class RowOptions {
     @Option(
             names = "--key-columns",
             paramLabel = "COLUMNS",
-            description = "Which columns are the key of a row, for upsert (default: the record's key).")
+            description = "The columns that identify a row in upsert mode (default: the record key).")
     void keyColumns(String text) {
         settings.put(RowSettings.KEY_COLUMNS, text);
     }
@@ -63,7 +65,7 @@ final class RowOptions {
     @Option(
             names = "--envelope",
             paramLabel = "KIND",
-            description = "debezium if values are changes of a database as Debezium writes them (default: none).")
+            description = "Set to debezium if the values are Debezium change events (default: none).")
     void envelope(String text) {
         settings.put(RowSettings.ENVELOPE, text);
     }
@@ -72,8 +74,8 @@ final class RowOptions {
             names = "--partition-by",
             paramLabel = "FIELDS",
             description =
-                    "How files are divided, for example \"day(created), bucket(16, id)\": identity, year, month, day, hour,"
-                            + " bucket, truncate.")
+                    "The partition spec, for example \"day(created), bucket(16, id)\". Transforms: identity, year,"
+                            + " month, day, hour, bucket, truncate.")
     void partitionBy(String text) {
         settings.put(RowSettings.PARTITION_BY, text);
     }
@@ -81,7 +83,7 @@ final class RowOptions {
     @Option(
             names = "--sort-by",
             paramLabel = "COLUMNS",
-            description = "How rows are sorted in files, for example \"created desc, id\".")
+            description = "The sort order of rows within a file, for example \"created desc, id\".")
     void sortBy(String text) {
         settings.put(RowSettings.SORT_BY, text);
     }
@@ -89,16 +91,17 @@ final class RowOptions {
     @Option(
             names = "--format-version",
             paramLabel = "N",
-            description = "Iceberg's format version, 2 or 3; a table of version 2 is raised to 3 (default: 2).")
+            description = "The Iceberg format version, 2 or 3. Specifying 3 upgrades a version 2 table (default: 2).")
     void formatVersion(String text) {
         settings.put(RowSettings.FORMAT_VERSION, text);
     }
 
     @Option(
             names = "--errors",
-            paramLabel = "WHAT",
-            description = "For records that do not fit: table (they go to the dead letters in TABLE__dlq), skip or halt"
-                    + " (default: table).")
+            paramLabel = "POLICY",
+            description =
+                    "How to handle invalid records: table (write them to the dead-letter table TABLE__dlq), skip or"
+                            + " halt (default: table).")
     void badRecords(String text) {
         settings.put(RowSettings.ERRORS, text);
     }

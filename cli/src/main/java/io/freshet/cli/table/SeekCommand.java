@@ -14,9 +14,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "seek",
         description = {
-            "Says from where publishing goes on. Ahead: what lies between does not become rows. Back: rows and dead"
-                    + " letters from there on go, and come again from the topic.",
-            "See what it means with --dry-run first. To write rows again without a moment in which they are missing,"
+            "Sets the offsets from which publishing continues. Seeking forward skips the records in between. Seeking"
+                    + " backward deletes the rows and dead letters from that offset on, and publishes the records"
+                    + " again.",
+            "Preview the effect with --dry-run first. To republish rows without a period in which they are missing,"
                     + " use freshet table backfill."
         },
         mixinStandardHelpOptions = true,
@@ -30,14 +31,14 @@ final class SeekCommand implements Callable<Integer> {
 
     @Option(
             names = "--to",
-            paramLabel = "PLACE",
+            paramLabel = "OFFSET|TIME",
             required = true,
             description =
-                    "An offset (100), offsets of partitions (0:100,1:250), a time (2026-03-01T12:00:00Z), earliest or"
-                            + " latest.")
+                    "The target: an offset (100), per-partition offsets (0:100,1:250), a time (2026-03-01T12:00:00Z),"
+                            + " earliest or latest.")
     String to;
 
-    @Option(names = "--dry-run", description = "Only says what it would do.")
+    @Option(names = "--dry-run", description = "Show the effect without changing anything.")
     boolean isDryRun;
 
     @SuppressWarnings("NullAway.Init")
@@ -49,18 +50,19 @@ final class SeekCommand implements Callable<Integer> {
         try (TopicRepair table = repair.open()) {
             Map<Integer, Seek.Step> steps = table.seek(point, isDryRun);
             if (steps.isEmpty()) {
-                print.text("%s is there already", table.name());
+                print.text("%s is already at these offsets", table.name());
             }
             steps.forEach((partition, step) -> print.text(
                     step.to() > step.from()
-                            ? "Partition %d: from offset %d ahead to %d; %d offsets do not become rows"
-                            : "Partition %d: from offset %d back to %d; %d rows and dead letters go, and come again",
+                            ? "Partition %d: from offset %d forward to %d; %d offsets are skipped"
+                            : "Partition %d: from offset %d back to %d; %d rows and dead letters are deleted and"
+                                    + " published again",
                     partition,
                     step.from(),
                     step.to(),
                     step.to() > step.from() ? step.skipped() : step.again()));
             if (isDryRun && !steps.isEmpty()) {
-                print.text("Nothing was changed. Leave out --dry-run to do it");
+                print.text("Nothing was changed. Omit --dry-run to apply the change");
             }
             print.json(steps);
         }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** {@code freshet table}: the group of commands about tables. */
 @Command(
         name = "table",
-        description = "Writes topics into Apache Iceberg tables, each record once, and proves it.",
+        description = "Publishes topics as Apache Iceberg tables, and verifies, maintains and repairs those tables.",
         mixinStandardHelpOptions = true,
         subcommands = {
             InfoCommand.class,

@@ -11,13 +11,13 @@ final class TopicOptions {
             names = "--bootstrap-server",
             paramLabel = "HOST:PORT",
             defaultValue = "localhost:9092",
-            description = "Any broker of the cluster (default: ${DEFAULT-VALUE}).")
+            description = "The broker to connect to (default: ${DEFAULT-VALUE}).")
     String bootstrap;
 
     @Mixin
     ClientConfig client;
 
-    @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "The topic whose table it is.")
+    @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "The source topic of the table.")
     String topic;
 
     @SuppressWarnings("NullAway.Init")

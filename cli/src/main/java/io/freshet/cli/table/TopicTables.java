@@ -32,7 +32,7 @@ public final class TopicTables implements AutoCloseable {
         try {
             admin = Admin.create(settings);
         } catch (KafkaException e) {
-            throw failed("Kafka's client cannot start", e);
+            throw failed("Failed to create the admin client", e);
         }
     }
 
@@ -54,8 +54,8 @@ public final class TopicTables implements AutoCloseable {
         if (!TableKeys.isEnabled(settings)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The topic " + topic + " is no table of the cluster (" + TableKeys.ENABLE
-                            + " is not true); freshet table info lists those that are");
+                    "Topic " + topic + " is not published as a table by the cluster (" + TableKeys.ENABLE
+                            + " is not true); freshet table info lists the published topics");
         }
         return new TopicTable(topic, id, settings);
     }
@@ -76,19 +76,20 @@ public final class TopicTables implements AutoCloseable {
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
                 throw new FreshetException(
-                        ErrorKind.MISSING, "There is no topic " + topic + "; see kafka-topics.sh --list", e);
+                        ErrorKind.MISSING, "Topic " + topic + " does not exist; see kafka-topics.sh --list", e);
             }
-            throw failed("The cluster does not answer about topic " + topic, e);
+            throw failed("The admin request failed for topic " + topic, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while asking about topic " + topic, e);
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "Interrupted while waiting for an admin request for topic " + topic, e);
         }
     }
 
     private static FreshetException failed(String what, Throwable error) {
         String reason = String.valueOf(FreshetException.unwrap(error).getMessage());
         return new FreshetException(
-                ErrorKind.UNAVAILABLE, what + ": " + reason + "; see --bootstrap-server and --command-config", error);
+                ErrorKind.UNAVAILABLE, what + ": " + reason + "; check --bootstrap-server and --command-config", error);
     }
 
     @Override

@@ -28,10 +28,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "verify",
         description = {
-            "Reads every row of a table and proves that rows, dead letters, gaps and lost records make up all offsets,"
-                    + " each of them once.",
-            "With --bootstrap-server it also looks up each record that the topic still has.",
-            "Exit code 0: sound, 1: findings, 2: could not run."
+            "Reads every row of a table and verifies that each offset is accounted for exactly once: as a row, a"
+                    + " replaced row, a dead letter, a skipped record, a gap or a lost record.",
+            "With --bootstrap-server, also compares the table with each record that is still in the topic.",
+            "Exit codes: 0 the table is valid, 1 problems were found, 2 could not run."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -51,23 +51,24 @@ final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--bootstrap-server",
             paramLabel = "HOST:PORT",
-            description = "Any broker of the cluster, to compare with the topic.")
+            description = "The broker to connect to, for the comparison with the topic.")
     @Nullable
     String bootstrap;
 
     @Option(
             names = "--from",
-            paramLabel = "PLACE",
+            paramLabel = "OFFSET|TIME",
             defaultValue = "earliest",
-            description =
-                    "Verifies from an offset (100), offsets of partitions (0:100,1:250) or a time (2026-03-01T12:00:00Z) on (default: ${DEFAULT-VALUE}). The range grows to where commits have ended.")
+            description = "The start of the range: an offset (100), per-partition offsets (0:100,1:250) or a time"
+                    + " (2026-03-01T12:00:00Z) (default: ${DEFAULT-VALUE}). The range is extended to commit"
+                    + " boundaries.")
     String from;
 
     @Option(
             names = "--to",
-            paramLabel = "PLACE",
+            paramLabel = "OFFSET|TIME",
             defaultValue = "latest",
-            description = "The same for the end, which is not verified itself (default: ${DEFAULT-VALUE}).")
+            description = "The end of the range, exclusive, in the same format (default: ${DEFAULT-VALUE}).")
     String to;
 
     @Mixin

@@ -13,14 +13,15 @@ public final class Where {
     @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
-            description = "HTTP listener of any broker, for tables that the cluster makes (localhost:8080).")
+            description =
+                    "The HTTP listener of any broker, for tables that the cluster publishes (default: localhost:8080).")
     @Nullable
     String http;
 
     @Option(
             names = "--warehouse",
             paramLabel = "DIR",
-            description = "The folder that topics were published to by freshet table publish.")
+            description = "The warehouse directory of freshet table publish.")
     @Nullable
     Path warehouse;
 

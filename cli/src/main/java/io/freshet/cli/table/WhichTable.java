@@ -7,11 +7,14 @@ import picocli.CommandLine.Option;
 
 /** Which table a command is for. */
 final class WhichTable {
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "The table that this topic has by default.")
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description = "Select the table by its topic, using the default table name.")
     @Nullable
     String topic;
 
-    @Option(names = "--table", paramLabel = "NAMESPACE.NAME", description = "The table of this name.")
+    @Option(names = "--table", paramLabel = "NAMESPACE.NAME", description = "Select the table by its name.")
     @Nullable
     String table;
 

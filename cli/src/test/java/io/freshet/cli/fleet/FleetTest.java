@@ -119,7 +119,7 @@ class FleetTest {
         assertThat(process.find()).isEmpty();
         assertThatThrownBy(process::kill)
                 .isInstanceOf(FreshetException.class)
-                .hasMessageContaining("Node 1 does not run");
+                .hasMessageContaining("Node 1 is not running");
     }
 
     @Test
