@@ -130,7 +130,7 @@ class MoveToolsST {
         awaitText("Leader: 3\tReplicas: 3,2", "kafka-topics.sh", "--describe", "--topic", "moved");
         run(0, "kafka-leader-election.sh", "--election-type", "unclean", "--all-topic-partitions");
         run(0, "freshet", "broker", "move", "moved:1", "1");
-        assertThat(run(0, "freshet", "broker", "drain", "3")).contains("Broker 3 leads nothing");
+        assertThat(run(0, "freshet", "broker", "drain", "3")).contains("Broker 3 leads no partitions");
         assertThat(run(0, "kafka-configs.sh", "--describe", "--entity-type", "brokers", "--entity-name", "3"))
                 .contains("broker.drained=true");
         run(

@@ -275,7 +275,7 @@ class StorageFsckIT {
         assertThat(rebuilt).doesNotExist();
         Result accepted = rebuild(image, rebuilt, "--accept-loss");
         assertThat(accepted.code()).as(accepted.toString()).isEqualTo(1);
-        assertThat(accepted.output()).contains("Wrote the metadata");
+        assertThat(accepted.output()).contains("Wrote the metadata", "--override log.retention.ms=-1");
         try (SmallServer server = start(rebuilt, image, "s3")) {
             assertThat(consume(server)).isEqualTo(before.subList(0, 7));
             produce(server, 3);

@@ -179,7 +179,7 @@ class StorageToolsST {
         }
         Command noServer = storage(Map.of(), "fsck", "--http", http);
         assertThat(noServer.code()).isEqualTo(2);
-        assertThat(noServer.errors()).contains("No answer from a node at http://" + http);
+        assertThat(noServer.errors()).contains("No response from a node at http://" + http);
     }
 
     private void dumpAndDamage(Path object) throws Exception {

@@ -87,13 +87,13 @@ class TableCommandsIT {
                 .until(() -> server.text("/metrics").contains("freshet_table_paused{topic=\"orders\"} 1.0"));
         assertThat(run("info")).contains("paused", "a test");
         write("{\"id\": 2}", "{\"id\": 3}", "{\"id\": 4}");
-        assertThat(run("seek", "--to", "0:4", "--dry-run")).contains("from offset 2 ahead to 4");
+        assertThat(run("seek", "--to", "0:4", "--dry-run")).contains("from offset 2 forward to 4");
         run("seek", "--to", "0:4");
         run("resume");
         awaitSound("2 rows + 0 replaced + 1 dead letters + 2 skipped + 0 gaps + 0 lost = 5 offsets");
 
-        assertThat(run("dlq replay")).contains("0 became rows", "1 do not fit");
-        assertThat(run("backfill")).contains("4 rows in the place of 2");
+        assertThat(run("dlq replay")).contains("0 became rows", "1 are still invalid");
+        assertThat(run("backfill")).contains("4 rows replaced 2 old rows");
         awaitSound("4 rows + 0 replaced + 1 dead letters + 0 skipped + 0 gaps + 0 lost = 5 offsets");
         assertThat(run("backfill", "--abort")).contains("There is no backfill");
     }

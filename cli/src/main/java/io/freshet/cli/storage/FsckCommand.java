@@ -190,13 +190,15 @@ final class FsckCommand implements Callable<Integer> {
         }
         print.text(
                 "Wrote the metadata of cluster %s, node %d, to %s. Start with: bin/freshet up --data %s --bucket"
-                        + " '%s'%s",
+                        + " '%s' --override log.retention.ms=-1%s%s",
                 report.clusterId(),
                 report.nodeId(),
                 options.data(),
                 options.data(),
                 options.bucket(),
+                report.nodeId() == 1 ? "" : " --override node.id=" + report.nodeId(),
                 result.hasMirror() ? " --override metadata.mirror=off" : "");
+        print.text("Keep retention disabled until you have restored each topic's retention.ms and cleanup.policy.");
         result.formerOwner()
                 .ifPresent(id -> print.text(
                         "On startup, the node takes over the store from cluster %s, whose nodes are then rejected."

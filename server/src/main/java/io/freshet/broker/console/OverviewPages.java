@@ -149,8 +149,7 @@ record OverviewPages(ClusterView view, QuorumFacts quorum, NodeEvents past, Abou
             problems.add(new Problem(
                     "bad",
                     "The metadata quorum has no reachable leader",
-                    "Restart the voters. Clients can still produce and consume, but topics, groups "
-                            + "and partition leaders cannot change"));
+                    "Restart the voters. Without a leader, brokers reject reads and writes when their leases expire"));
         }
         for (Broker broker : brokers) {
             if (broker.state.equals("down") && broker.led > 0) {

@@ -181,6 +181,6 @@ final class RingRecovery {
                         + "; the last valid record ends at LSN " + lastRecordEndLsn + "): " + evidence
                         + ", so acknowledged records are missing. Nothing was changed. Restore the WAL from an"
                         + " intact copy of the volume. Alternatively, to discard the records that were not"
-                        + " uploaded, keep a copy, move the WAL aside and start with an empty WAL");
+                        + " uploaded, keep a copy, move the WAL aside and start with an empty WAL and wal.block.abandon");
     }
 }

@@ -174,7 +174,7 @@ record CatalogRights(TableTopics topics, Access access) {
             return Json.MAPPER.readTree(json);
         } catch (JsonProcessingException e) {
             throw new FreshetException(
-                    ErrorKind.INVALID, "The request body is not valid JSON:  " + e.getOriginalMessage(), e);
+                    ErrorKind.INVALID, "The request body is not valid JSON: " + e.getOriginalMessage(), e);
         }
     }
 }
