@@ -141,8 +141,8 @@ public final class Publisher {
                     ErrorKind.INVALID,
                     "The table " + settings.table()
                             + (found.isPresent()
-                                    ? " is an upsert table with the key columns " + String.join(", ", found.names()) + " (" + RowSettings.MODE
-                                            + "=upsert, " + RowSettings.KEY_COLUMNS + ")"
+                                    ? " is an upsert table with the key columns " + String.join(", ", found.names())
+                                            + " (" + RowSettings.MODE + "=upsert, " + RowSettings.KEY_COLUMNS + ")"
                                     : " is append-only (" + RowSettings.MODE + "=append)")
                             + "; use the same settings, or publish to another table with --table");
         }
@@ -161,8 +161,7 @@ public final class Publisher {
         if (!log.identity().equals(topic)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Topic " + topic.name()
-                            + " was deleted and re-created; publish it to another table with --table");
+                    "Topic " + topic.name() + " was deleted and re-created; publish it to another table with --table");
         }
         Map<Integer, PartitionProgress> known =
                 position.head().map(StreamHead::partitions).orElse(Map.of());
@@ -205,7 +204,7 @@ public final class Publisher {
                     "Partition " + partition + " of " + settings.topic() + " starts at offset " + range.start()
                             + ": records from offset " + before.next()
                             + " were deleted before they were published. To continue without them, use "
-                + "--accept-loss");
+                            + "--accept-loss");
         }
         return before.withLostUpTo(range.start());
     }

@@ -158,7 +158,8 @@ final class TableCheck {
                 findings.add(where + rows.count() + " rows exceed the published record count of " + progress.rows());
             }
         } else if (rows.count() != progress.rows()) {
-            findings.add(where + "the commits added " + progress.rows() + " rows, but the table contains " + rows.count());
+            findings.add(
+                    where + "the commits added " + progress.rows() + " rows, but the table contains " + rows.count());
         } else if (rows.digest() != progress.digest()) {
             findings.add(where + "the row count is correct, but the rows differ from those that were published");
         }
@@ -182,7 +183,7 @@ final class TableCheck {
                     ErrorKind.INVALID,
                     "The table " + name + " belongs to topic " + head.topic() + " with ID " + head.topicId()
                             + ", but the cluster's topic of that name has a different ID; check "
-                + "--bootstrap-server");
+                            + "--bootstrap-server");
         }
     }
 }

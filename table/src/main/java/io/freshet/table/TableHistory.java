@@ -51,12 +51,14 @@ final class TableHistory {
                 ErrorKind.INVALID,
                 "The table " + table.name() + " has no snapshot " + snapshotId
                         + " with published offsets in its history; omit --snapshot to list the available "
-                + "snapshots"));
+                        + "snapshots"));
         try {
             table.manageSnapshots().rollbackTo(snapshotId).commit();
         } catch (ValidationException e) {
             throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "The table was modified concurrently: " + e.getMessage() + "; retry the operation", e);
+                    ErrorKind.UNAVAILABLE,
+                    "The table was modified concurrently: " + e.getMessage() + "; retry the operation",
+                    e);
         }
         return target;
     }

@@ -37,9 +37,8 @@ public record TableRange(LogPoint from, LogPoint to) {
         head.partitions()
                 .forEach((partition, progress) ->
                         published.put(partition, new OffsetRange(progress.start(), progress.next())));
-        LongFunction<Map<Integer, Long>> offsetsAt = timeMs -> topic.orElseThrow(
-                        () -> invalid("Looking up offsets by timestamp requires access to the topic; add "
-                + "--bootstrap-server"))
+        LongFunction<Map<Integer, Long>> offsetsAt = timeMs -> topic.orElseThrow(() -> invalid(
+                        "Looking up offsets by timestamp requires access to the topic; add " + "--bootstrap-server"))
                 .offsetsAt(timeMs);
         Map<Integer, Long> ends = to.within(published, offsetsAt);
         Marks marks = Marks.of(table);
@@ -54,9 +53,8 @@ public record TableRange(LogPoint from, LogPoint to) {
             }
         });
         if (counted.isEmpty()) {
-            throw invalid(
-                    "No records are published between --from and --to; run verify without these "
-                + "options to see the published offsets");
+            throw invalid("No records are published between --from and --to; run verify without these "
+                    + "options to see the published offsets");
         }
         return counted;
     }

@@ -92,8 +92,8 @@ public final class Tables {
         if (wanted.isPresent() && wanted.get() != found) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The table " + settings.table() + " stores column " + column + " in format " + found
-                            + "; omit --" + column + "-format, or specify another table with --table");
+                    "The table " + settings.table() + " stores column " + column + " in format " + found + "; omit --"
+                            + column + "-format, or specify another table with --table");
         }
     }
 

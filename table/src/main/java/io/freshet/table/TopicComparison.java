@@ -62,7 +62,8 @@ final class TopicComparison {
         read(topic, starts, ends, this::lookUp);
         missing.forEach((partition, count) -> {
             if (count > accountedFor(partition)) {
-                findings.add("Partition " + partition + ": " + count + " records of the topic are missing from the table");
+                findings.add(
+                        "Partition " + partition + ": " + count + " records of the topic are missing from the table");
             }
         });
         findAborted(topic, starts, ends);

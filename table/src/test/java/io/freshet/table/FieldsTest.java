@@ -61,8 +61,7 @@ class FieldsTest {
             assertThat(orders.rows(warehouse)).containsExactly("0/0 [_key=a, id=1]", "0/9 [_key=h, id=2]");
             assertThat(orders.letters(warehouse))
                     .hasSize(6)
-                    .contains(
-                            "0/1 b={\"id\": \"one\"}: The field id has type string, but its column has type long");
+                    .contains("0/1 b={\"id\": \"one\"}: The field id has type string, but its column has type long");
             TableReport report = orders.check(warehouse);
             assertThat(report.findings()).isEmpty();
             assertThat(report.partitions().get(0).deadLetters()).isEqualTo(6);

@@ -49,7 +49,8 @@ class UpsertTest {
             assertThat(report.rows() + report.replaced() + report.deadLetters()).isEqualTo(report.endOffset());
 
             orders.settings.put("table.mode", "append");
-            assertThatThrownBy(() -> orders.publish(warehouse)).hasMessageContaining("is an upsert table with the key columns key");
+            assertThatThrownBy(() -> orders.publish(warehouse))
+                    .hasMessageContaining("is an upsert table with the key columns key");
         }
     }
 
@@ -106,7 +107,10 @@ class UpsertTest {
                             .contains("0/4");
                     assertThat(orders.rows(warehouse).get(3)).contains("id=2").contains("_op=d");
                 }
-                assertThat(orders.letters(warehouse)).singleElement().asString().contains("not a Debezium change event");
+                assertThat(orders.letters(warehouse))
+                        .singleElement()
+                        .asString()
+                        .contains("not a Debezium change event");
                 assertThat(orders.check(warehouse).findings()).isEmpty();
             }
         }

@@ -99,7 +99,7 @@ public final class Round {
                 if (count.skipped == 0) {
                     LOG.warn(
                             "Skipping records that cannot be written to the table, starting at offset {} in "
-                + "partition {} of {}: {}",
+                                    + "partition {} of {}: {}",
                             record.offset(),
                             record.partition(),
                             record.topic(),

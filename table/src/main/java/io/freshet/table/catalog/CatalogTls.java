@@ -22,8 +22,7 @@ public final class CatalogTls implements TLSConfigurer {
             factory.configure(new AbstractConfig(new ConfigDef().withClientSslSupport(), properties, false).values());
             context = factory.sslContext();
         } catch (KafkaException e) {
-            throw new FreshetException(
-                    ErrorKind.INVALID, "Invalid ssl.* client configuration: " + e.getMessage(), e);
+            throw new FreshetException(ErrorKind.INVALID, "Invalid ssl.* client configuration: " + e.getMessage(), e);
         }
     }
 

@@ -81,8 +81,8 @@ public final class OuterCatalog {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "no JDBC driver accepts this URL. Add the database's JDBC driver JAR (for "
-                + "example, org.postgresql:postgresql from Maven Central) to lib/table in each "
-                + "broker's installation, and restart the broker",
+                            + "example, org.postgresql:postgresql from Maven Central) to lib/table in each "
+                            + "broker's installation, and restart the broker",
                     e);
         }
     }

@@ -23,7 +23,7 @@ public record TableName(List<String> parts) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "'" + text + "' is not a valid table name; use namespace.table, where both parts contain only "
-                + "letters, digits, _ and -");
+                            + "letters, digits, _ and -");
         }
         return new TableName(parts);
     }

@@ -130,7 +130,8 @@ public final class Warehouse implements AutoCloseable {
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Cannot create the directory " + folder + " (" + e + "); specify another directory with --warehouse",
+                    "Cannot create the directory " + folder + " (" + e
+                            + "); specify another directory with --warehouse",
                     e);
         }
         return connect(folder, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true));
@@ -172,7 +173,7 @@ public final class Warehouse implements AutoCloseable {
                             ErrorKind.UNAVAILABLE,
                             "Cannot open the catalog " + folder.resolve(CATALOG_FILE) + ": " + reason(e)
                                     + "; check that it is a SQLite file on a local disk and that this user can write "
-                + "to it",
+                                    + "to it",
                             e);
                 }
             }
@@ -261,7 +262,8 @@ public final class Warehouse implements AutoCloseable {
         if (!areTablesWanted.getAsBoolean()) {
             throw new FreshetException(
                     ErrorKind.MISSING,
-                    "The topic of " + name + " was deleted or is no longer published as a table; see freshet table info");
+                    "The topic of " + name
+                            + " was deleted or is no longer published as a table; see freshet table info");
         }
     }
 

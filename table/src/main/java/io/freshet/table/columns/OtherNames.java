@@ -34,7 +34,8 @@ public record OtherNames(Map<Integer, Set<String>> byColumn) {
         } catch (JsonProcessingException e) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
-                    "The property " + PROPERTY + " of table " + table.name() + " is not valid JSON; restore its previous value",
+                    "The property " + PROPERTY + " of table " + table.name()
+                            + " is not valid JSON; restore its previous value",
                     e);
         }
     }

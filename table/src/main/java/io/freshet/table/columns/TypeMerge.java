@@ -76,7 +76,8 @@ public final class TypeMerge {
             throw Unfit.because("Two fields have the same dotted path: " + e.getMessage());
         }
         if (columns > MAX_COLUMNS) {
-            throw Unfit.because("The record's new fields would exceed the table's limit of " + MAX_COLUMNS + " columns");
+            throw Unfit.because(
+                    "The record's new fields would exceed the table's limit of " + MAX_COLUMNS + " columns");
         }
     }
 

@@ -52,8 +52,7 @@ final class CommitGuard implements SnapshotAncestryValidator {
         if (!isClaimHeld.getAsBoolean()) {
             return refuse(
                     Refusal.DROPPED,
-                    "This backfill was aborted or superseded by another backfill. The table is "
-                + "unchanged");
+                    "This backfill was aborted or superseded by another backfill. The table is " + "unchanged");
         }
         if (found.isPresent()) {
             StreamHead head = found.get();

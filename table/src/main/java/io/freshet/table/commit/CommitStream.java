@@ -85,17 +85,19 @@ public final class CommitStream {
                     ErrorKind.INVALID,
                     "The table " + table.name()
                             + " has rows but no snapshot with published offsets: it was written by another "
-                + "application, or its snapshots were expired together with the tag " + HEAD_TAG
+                            + "application, or its snapshots were expired together with the tag " + HEAD_TAG
                             + ". Publish to a new table with --table");
         }
-        LOG.info("The snapshot history of {} no longer contains published offsets; comparing all "
-                + "rows with the tagged snapshot", table.name());
+        LOG.info(
+                "The snapshot history of {} no longer contains published offsets; comparing all "
+                        + "rows with the tagged snapshot",
+                table.name());
         if (!head.isExactly(RowScan.of(table))) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "The snapshot history of the table " + table.name()
                             + " no longer contains published offsets, and its rows differ from those of the "
-                + "tag " + HEAD_TAG + ". Roll the table back to snapshot "
+                            + "tag " + HEAD_TAG + ". Roll the table back to snapshot "
                             + tagged.snapshotId()
                             + ", which has the tag, or publish to a new table with --table");
         }
@@ -127,7 +129,8 @@ public final class CommitStream {
                 throw new FreshetException(
                         ErrorKind.FENCED,
                         "Another publisher has taken over the table " + table.name() + " (" + guard.errorMessage()
-                                + ", this publisher has epoch " + to.epoch() + "). No data was lost; run only one publisher per table",
+                                + ", this publisher has epoch " + to.epoch()
+                                + "). No data was lost; run only one publisher per table",
                         e);
             }
             if (guard.refusal() == CommitGuard.Refusal.DROPPED) {
@@ -184,12 +187,16 @@ public final class CommitStream {
                     ErrorKind.INDETERMINATE,
                     "The table " + table.name() + " is not responding, so the outcome of the last commit is unknown: "
                             + error + ". Publish again when the table is available; publishing resumes from the last "
-                + "committed offsets",
+                            + "committed offsets",
                     error);
         }
         for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
             if (StreamHead.isOf(snapshot, to.commitId())) {
-                LOG.info("Commit {} to {} succeeded despite the error {}", to.commitId(), table.name(), error.toString());
+                LOG.info(
+                        "Commit {} to {} succeeded despite the error {}",
+                        to.commitId(),
+                        table.name(),
+                        error.toString());
                 return new TablePosition(Optional.of(to), snapshot.snapshotId());
             }
         }

@@ -110,7 +110,7 @@ public record StreamHead(
                     ErrorKind.CORRUPT,
                     "Snapshot " + snapshot.snapshotId() + " has a summary that cannot be read (" + e.getMessage()
                             + "). Roll the table back to the previous snapshot, or publish to a new table with "
-                + "--table",
+                            + "--table",
                     e);
         }
     }

@@ -62,7 +62,8 @@ final class DebeziumDecoder implements Decoder {
         }
         boolean isDelete = operation.equals("d");
         if (!isDelete && !List.of("c", "r", "u").contains(operation)) {
-            throw Unfit.because("The change event has the operation " + operation + ", which does not change a single row");
+            throw Unfit.because(
+                    "The change event has the operation " + operation + ", which does not change a single row");
         }
         Object row = fields.get(isDelete ? "before" : "after");
         if (!(row instanceof Map<?, ?> columns)) {

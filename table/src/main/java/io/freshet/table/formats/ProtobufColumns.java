@@ -65,7 +65,8 @@ final class ProtobufColumns {
             return new Node(node.type(), value -> node.reader().apply(((Message) value).getField(inner)));
         }
         if (open.contains(message.getFullName())) {
-            throw Unfit.because("The schema contains the recursive type " + message.getFullName() + ", which cannot be mapped to columns");
+            throw Unfit.because("The schema contains the recursive type " + message.getFullName()
+                    + ", which cannot be mapped to columns");
         }
         open.push(message.getFullName());
         Map<FieldDescriptor, Node> fields = new LinkedHashMap<>();

@@ -95,7 +95,8 @@ public final class DeadLetters {
             if (attempts > MAX_ATTEMPTS) {
                 throw new FreshetException(
                         ErrorKind.UNAVAILABLE,
-                        "The dead-letter table " + letters.name() + " is being modified concurrently; retry the operation");
+                        "The dead-letter table " + letters.name()
+                                + " is being modified concurrently; retry the operation");
             }
             TablePosition position = stream.read();
             position.head().ifPresent(found -> requireSameTopic(letters, found, head));
@@ -137,8 +138,8 @@ public final class DeadLetters {
         if (!found.topicId().equals(head.topicId())) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The table " + letters.name() + " contains dead letters of another topic with ID "
-                            + found.topicId() + "; rename or drop it, or publish to another table with --table");
+                    "The table " + letters.name() + " contains dead letters of another topic with ID " + found.topicId()
+                            + "; rename or drop it, or publish to another table with --table");
         }
     }
 
@@ -235,8 +236,9 @@ public final class DeadLetters {
         }
         throw new FreshetException(
                 ErrorKind.INVALID,
-                "The table " + letters.name() + " contains dead letters from after the rollback point of its main table and has "
-                + "no earlier snapshot. Rename it; new dead letters are then written to a new table");
+                "The table " + letters.name()
+                        + " contains dead letters from after the rollback point of its main table and has "
+                        + "no earlier snapshot. Rename it; new dead letters are then written to a new table");
     }
 
     private static Map<String, DataFile> filesAt(Table letters, long snapshotId) {

@@ -100,7 +100,7 @@ public final class BackgroundJvm {
         }
         LOG.warn(
                 "The table writer runs at normal priority, which may increase client latency. To "
-                + "lower its priority, install or allow this command: {}",
+                        + "lower its priority, install or allow this command: {}",
                 String.join(" ", command));
     }
 

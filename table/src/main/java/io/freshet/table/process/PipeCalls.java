@@ -122,7 +122,8 @@ public final class PipeCalls {
             throw FreshetException.of(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.INDETERMINATE, peer + " had not responded when the call was interrupted", e);
+            throw new FreshetException(
+                    ErrorKind.INDETERMINATE, peer + " had not responded when the call was interrupted", e);
         } finally {
             unanswered.remove(id);
         }

@@ -43,7 +43,7 @@ final class LocalCopies {
                     "The files of " + table.name() + " take up " + megabytes(wanted)
                             + " MB in the object store, but a query copies at most " + megabytes(maxBytes)
                             + " MB; increase --max-copy-mb, or use a query engine that reads the object store "
-                + "directly");
+                            + "directly");
         }
     }
 
@@ -62,8 +62,8 @@ final class LocalCopies {
                             ErrorKind.INVALID,
                             "The file " + original + " of " + table.name()
                                     + " cannot be read from here because the cluster stores its tables in a local "
-                + "directory; run the query on the cluster's machine as a user who can read that "
-                + "directory");
+                                    + "directory; run the query on the cluster's machine as a user who can read that "
+                                    + "directory");
                 }
                 Files.createSymbolicLink(here, original);
             } else {

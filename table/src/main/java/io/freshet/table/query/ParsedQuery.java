@@ -32,8 +32,7 @@ record ParsedQuery(Set<List<String>> tables, boolean wantsTables) {
                 duck.prepareStatement(sql).close(); // says where it is wrong
             }
             throw new FreshetException(
-                    ErrorKind.INVALID,
-                    "Only queries are supported; start with SELECT, WITH, DESCRIBE or SHOW TABLES");
+                    ErrorKind.INVALID, "Only queries are supported; start with SELECT, WITH, DESCRIBE or SHOW TABLES");
         }
         JsonNode statements = parsed.path("statements");
         if (statements.size() != 1) {
@@ -58,7 +57,8 @@ record ParsedQuery(Set<List<String>> tables, boolean wantsTables) {
             row.next();
             return new ObjectMapper().readTree(row.getString(1));
         } catch (JsonProcessingException e) {
-            throw new FreshetException(ErrorKind.INTERNAL, "The DuckDB parser returned invalid JSON: " + e.getMessage(), e);
+            throw new FreshetException(
+                    ErrorKind.INTERNAL, "The DuckDB parser returned invalid JSON: " + e.getMessage(), e);
         }
     }
 

@@ -144,7 +144,7 @@ final class SnapshotView {
                         ErrorKind.INVALID,
                         "The table " + table.name() + " has both deleted rows and a column named " + column.name()
                                 + ", which freshet query cannot read together; query the table after it is "
-                + "compacted, or use Spark");
+                                + "compacted, or use Spark");
             }
         }
     }

@@ -251,7 +251,7 @@ public final class SqlSession {
         }
         if (text.startsWith("syntax error at or near \"-\"")) {
             return text + "\nQuote names that contain characters other than letters, digits and _, for "
-                + "example topics.\"my-topic\"";
+                    + "example topics.\"my-topic\"";
         }
         return text;
     }

@@ -105,7 +105,8 @@ public final class Backfill {
         }
         throw new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "The files or columns of " + table.name() + " are being modified concurrently; pause the table and retry");
+                "The files or columns of " + table.name()
+                        + " are being modified concurrently; pause the table and retry");
     }
 
     private void requireSameTopic(TopicLog log, TablePosition position) {
@@ -143,7 +144,7 @@ public final class Backfill {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "This range contains no published records that the topic still retains; check "
-                + "--from and --to, and see freshet table info");
+                            + "--from and --to, and see freshet table info");
         }
         return ranges;
     }

@@ -63,8 +63,8 @@ final class Corrector {
                     ErrorKind.INVALID,
                     "The table " + table.name() + " is an upsert table, so " + what
                             + " could restore outdated rows. Instead, roll back with freshet table rollback, "
-                + "or rewind to the start of the topic with freshet table seek --to earliest; all "
-                + "later records are then published again");
+                            + "or rewind to the start of the topic with freshet table seek --to earliest; all "
+                            + "later records are then published again");
         }
     }
 
@@ -136,8 +136,8 @@ final class Corrector {
         }
         throw new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "The table " + table.name() + " is being written continuously, and the repair failed to commit in " + ATTEMPTS
-                        + " attempts; pause the table with freshet table pause and retry");
+                "The table " + table.name() + " is being written continuously, and the repair failed to commit in "
+                        + ATTEMPTS + " attempts; pause the table with freshet table pause and retry");
     }
 
     /** Commits only if nobody has written since {@code position}; false if somebody has, and publishers then wait for the next attempt. */
@@ -185,7 +185,10 @@ final class Corrector {
         try {
             settle(position);
         } catch (FreshetException e) {
-            LOG.info("Failed to update the dead letters of {}; the next write will update them: {}", table.name(), e.getMessage());
+            LOG.info(
+                    "Failed to update the dead letters of {}; the next write will update them: {}",
+                    table.name(),
+                    e.getMessage());
         }
     }
 

@@ -45,7 +45,7 @@ public record LogPoint(Map<Integer, Long> offsets, Optional<Long> everywhere, Op
                     ErrorKind.INVALID,
                     "'" + text
                             + "' is not a valid position in a topic; use an offset (100), per-partition "
-                + "offsets (0:100,1:250), a timestamp (2026-03-01T12:00:00Z), earliest or latest",
+                            + "offsets (0:100,1:250), a timestamp (2026-03-01T12:00:00Z), earliest or latest",
                     e);
         }
     }

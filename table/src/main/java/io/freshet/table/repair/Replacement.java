@@ -170,10 +170,10 @@ final class Replacement {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     (after - before) + " records that are currently rows would become dead letters, so nothing was "
-                + "changed. "
+                            + "changed. "
                             + round.firstReason()
                             + ". Fix the table or the topic configuration first, or confirm with "
-                + "--accept-dead-letters");
+                            + "--accept-dead-letters");
         }
     }
 

@@ -76,7 +76,8 @@ public final class Replay {
             }
         }
         throw new FreshetException(
-                ErrorKind.UNAVAILABLE, "The table " + table.name() + " is being modified concurrently; retry the operation");
+                ErrorKind.UNAVAILABLE,
+                "The table " + table.name() + " is being modified concurrently; retry the operation");
     }
 
     /** The letters as they are now. */

@@ -117,11 +117,12 @@ public final class Seek {
         if (!point.everywhere().equals(Optional.of(0L)) || !isWhole) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The table " + table.name() + " is an upsert table, and earlier versions of its rows exist only in the topic: "
+                    "The table " + table.name()
+                            + " is an upsert table, and earlier versions of its rows exist only in the topic: "
                             + (isWhole
                                     ? "rewind to the start of the topic with --to earliest"
                                     : "the topic has already deleted its earliest records. Use freshet table rollback "
-                + "to return to a snapshot"));
+                                            + "to return to a snapshot"));
         }
         Map<Integer, Step> steps = new TreeMap<>();
         published.forEach((partition, now) -> {
@@ -144,7 +145,8 @@ public final class Seek {
         }
         throw new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "Records are being published continuously; pause " + table.name() + " with freshet table pause and retry");
+                "Records are being published continuously; pause " + table.name()
+                        + " with freshet table pause and retry");
     }
 
     private boolean commit(TablePosition position, Map<Integer, Step> steps, String commitId, int attempt) {

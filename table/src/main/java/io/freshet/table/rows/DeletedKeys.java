@@ -137,7 +137,8 @@ public final class DeletedKeys {
                 .findFirst()
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.CORRUPT,
-                        "Rows of " + table.name() + " were deleted by field IDs that are not in any of its schemas: " + ids));
+                        "Rows of " + table.name() + " were deleted by field IDs that are not in any of its schemas: "
+                                + ids));
     }
 
     private void mark(List<FileScanTask> group, Schema columns, StructLikeMap<Long> deletedAt) throws IOException {

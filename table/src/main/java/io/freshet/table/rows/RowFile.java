@@ -95,7 +95,8 @@ public final class RowFile {
                 .findFirst()
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.INVALID,
-                        "The table " + table.name() + " was created as a partitioned table; specify a new table with --table"));
+                        "The table " + table.name()
+                                + " was created as a partitioned table; specify a new table with --table"));
     }
 
     /** Adds a row of a table whose values have no fields, and returns its digest. */

@@ -49,8 +49,8 @@ public final class RowLayout {
 
     static final String VALUE_FORMAT = "freshet.value-format";
 
-    private static final String NAME_TAKEN =
-            "The value has a field named " + KAFKA + " or " + KEY_BESIDE_FIELDS + ", which is reserved for the record's metadata or key";
+    private static final String NAME_TAKEN = "The value has a field named " + KAFKA + " or " + KEY_BESIDE_FIELDS
+            + ", which is reserved for the record's metadata or key";
     private static final String NO_FIELDS = "The value is not an object, so its fields cannot be mapped to columns";
 
     /** A number that no field of a schema has. */

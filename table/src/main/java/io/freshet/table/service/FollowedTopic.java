@@ -87,7 +87,10 @@ final class FollowedTopic implements AutoCloseable {
         try {
             parts.writer.maintain(topic);
         } catch (RuntimeException | Error e) {
-            LOG.info("Maintenance of the table for topic {} failed and will be retried: {}", topic.topic(), e.toString());
+            LOG.info(
+                    "Maintenance of the table for topic {} failed and will be retried: {}",
+                    topic.topic(),
+                    e.toString());
         }
     }
 
@@ -98,7 +101,10 @@ final class FollowedTopic implements AutoCloseable {
                 || error.kind() == ErrorKind.FENCED;
         meters.failed(!isPassing);
         if (isPassing) {
-            LOG.info("Publishing of topic {} failed with a transient error and will be retried: {}", topic.topic(), error.getMessage());
+            LOG.info(
+                    "Publishing of topic {} failed with a transient error and will be retried: {}",
+                    topic.topic(),
+                    error.getMessage());
             return RETRY_MS;
         }
         String reason = TopicSettings.inSettings(String.valueOf(error.getMessage()));

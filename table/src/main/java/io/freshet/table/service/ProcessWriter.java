@@ -94,8 +94,8 @@ final class ProcessWriter implements TableWriter {
         if (!isClosed && !ORDERLY_EXITS.contains(code)) {
             LOG.warn(
                     "{} exited with code {}; a new process will resume from the last commits. Code 3 "
-                + "means that it needs more heap (KAFKA_HEAP_OPTS), and code 137 can mean that the "
-                + "machine is out of memory",
+                            + "means that it needs more heap (KAFKA_HEAP_OPTS), and code 137 can mean that the "
+                            + "machine is out of memory",
                     NAME,
                     code);
         }

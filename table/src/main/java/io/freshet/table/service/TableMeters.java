@@ -43,9 +43,12 @@ final class TableMeters implements CommitListener, AutoCloseable {
         Tags tags = Tags.of("topic", topic);
         rows = counter("freshet.table.rows", "Rows committed", tags);
         commits = counter("freshet.table.commits", "Commits that added rows or skipped offset gaps", tags);
-        failures =
-                counter("freshet.table.failures", "Failed publishing rounds; the next round resumes from the table's last commit", tags);
-        conflicts = counter("freshet.table.conflicts", "Commits rejected because the table's offsets changed concurrently", tags);
+        failures = counter(
+                "freshet.table.failures",
+                "Failed publishing rounds; the next round resumes from the table's last commit",
+                tags);
+        conflicts = counter(
+                "freshet.table.conflicts", "Commits rejected because the table's offsets changed concurrently", tags);
         files = counter("freshet.table.files", "Data files and delete files added by commits", tags);
         appendToVisible = histogram(
                 "freshet.table.append.to.visible",
@@ -61,9 +64,8 @@ final class TableMeters implements CommitListener, AutoCloseable {
                 .tags(tags)
                 .register(registry);
         Gauge paused = Gauge.builder("freshet.table.paused", this, meters -> meters.isPaused ? 1 : 0)
-                .description(
-                        "1 if the table needs operator action or was paused by an operator; freshet "
-                + "table info shows the reason")
+                .description("1 if the table needs operator action or was paused by an operator; freshet "
+                        + "table info shows the reason")
                 .tags(tags)
                 .register(registry);
         all = List.of(rows, commits, failures, conflicts, files, appendToVisible, eventToVisible, age, paused);

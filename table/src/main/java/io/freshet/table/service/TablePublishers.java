@@ -116,7 +116,9 @@ final class TablePublishers implements TableService {
             });
         } catch (RejectedExecutionException e) {
             waitingRounds.decrementAndGet();
-            LOG.debug("Skipping the publishing round for {} because the broker is shutting down", topic.topic().topic());
+            LOG.debug(
+                    "Skipping the publishing round for {} because the broker is shutting down",
+                    topic.topic().topic());
         }
     }
 

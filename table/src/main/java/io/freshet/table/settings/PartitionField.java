@@ -33,9 +33,8 @@ public record PartitionField(Transform transform, String column, int width) {
     }
 
     private static final Pattern CALL = Pattern.compile("(\\w+)\\s*\\(\\s*(?:(\\d{1,9})\\s*,\\s*)?([^(),]+?)\\s*\\)");
-    private static final String HELP =
-            "; the supported transforms are identity, year, month, day, hour, bucket and "
-                + "truncate, for example day(created), bucket(16, id)";
+    private static final String HELP = "; the supported transforms are identity, year, month, day, hour, bucket and "
+            + "truncate, for example day(created), bucket(16, id)";
 
     /** Parses fields with commas between them; a column alone is taken as it is. */
     static List<PartitionField> parseAll(SettingText setting) {
@@ -59,7 +58,8 @@ public record PartitionField(Transform transform, String column, int width) {
         int width = call.group(2) == null ? 0 : Integer.parseInt(call.group(2));
         if (transform.hasWidth() != width > 0) {
             throw setting.refused("'" + part + "' "
-                    + (transform.hasWidth() ? "requires a positive number before the column" : "does not take a number") + HELP);
+                    + (transform.hasWidth() ? "requires a positive number before the column" : "does not take a number")
+                    + HELP);
         }
         return new PartitionField(transform, call.group(3), width);
     }

@@ -154,8 +154,8 @@ public record WantedArrangement(List<PartitionField> partitionBy, List<SortField
     private static FreshetException refused(String setting, String column, Schema schema, RuntimeException why) {
         return new FreshetException(
                 ErrorKind.INVALID,
-                "Cannot apply " + setting + " to the table: " + why.getMessage() + " (" + column
-                        + " has type " + schema.findType(column) + "); change " + setting,
+                "Cannot apply " + setting + " to the table: " + why.getMessage() + " (" + column + " has type "
+                        + schema.findType(column) + "); change " + setting,
                 why);
     }
 }

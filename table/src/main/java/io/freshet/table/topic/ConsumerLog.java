@@ -104,7 +104,9 @@ public final class ConsumerLog implements TopicLog {
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
                 throw new FreshetException(
-                        ErrorKind.MISSING, "Topic " + topic + " does not exist; list the topics with kafka-topics.sh --list", e);
+                        ErrorKind.MISSING,
+                        "Topic " + topic + " does not exist; list the topics with kafka-topics.sh --list",
+                        e);
             }
             throw failed("Failed to describe topic " + topic, e);
         } catch (InterruptedException e) {

@@ -55,7 +55,10 @@ final class Orphans {
                 }
             }
         } catch (RuntimeException e) { // S3 Tables lets nobody list, and cleans up by itself
-            LOG.info("Skipping orphan file cleanup for {} because its files cannot be listed: {}", table.name(), e.toString());
+            LOG.info(
+                    "Skipping orphan file cleanup for {} because its files cannot be listed: {}",
+                    table.name(),
+                    e.toString());
             return 0;
         }
         table.refresh();

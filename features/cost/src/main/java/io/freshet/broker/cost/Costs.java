@@ -129,13 +129,12 @@ public final class Costs {
                 sum.savedByZstdGb * prices.storageGbMonth(),
                 "compression.type=zstd",
                 "Producers that compress with zstd also send fewer bytes; brokers use CPU to "
-                + "compress for the other producers");
+                        + "compress for the other producers");
         add(
                 savings,
                 betweenZones,
                 "Run consumers in the same zone as their partition leaders",
-                "Consumers report their zone with client.rack; a partition is always read from "
-                + "its leader");
+                "Consumers report their zone with client.rack; a partition is always read from " + "its leader");
         savings.sort(Comparator.comparingDouble(Saving::perMonth).reversed());
         return new TopicCost(
                 name,
