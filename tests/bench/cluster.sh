@@ -1,9 +1,13 @@
 #!/usr/bin/env bash
-# Measures a cluster of Freshet, then one of Apache Kafka 4.4.0 (from Maven Central), on this machine: how long partitions take no writes
-# when one of three brokers is killed, and how long it takes to add a fourth and to give it half of 100 filled partitions.
-# Options by environment: GIB (10) and PARTITIONS (100) of the filled topic, MOVED (half or all), ROUNDS of kills (3), SERVERS (all, kafka or freshet), SESSION_MS (0; Kafka's
-# broker.session.timeout.ms unless 0), WORK (a folder with room for three times the topic;
-# its records compress well where the file system does that).
+# Measures failover and partition moves in a Freshet cluster and in an Apache Kafka 4.4.0 cluster on this machine.
+# Environment variables (defaults in parentheses):
+#   GIB           size of the topic that is moved (10)
+#   PARTITIONS    its number of partitions (100)
+#   MOVED         half or all (half)
+#   ROUNDS        number of broker failures (3)
+#   SERVERS       all, kafka or freshet (all)
+#   SESSION_MS    Kafka's broker.session.timeout.ms; 0 keeps its default (0)
+#   WORK          data directory with room for three times GIB (less on a compressing file system), deleted first
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/cluster}

@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
-# Compares a replay of cold data from a store with S3's latencies with plain parallel reads of the same objects, taking turns.
-# Options by environment: MIB (1024), ROUNDS (3), NO_BUILD (any value: the class files are as they should be), WORK (a folder with room
-# for three times the data, emptied).
+# Compares a consumer's cold read from a store with simulated S3 latency with direct parallel downloads of the same objects.
+# Environment variables (defaults in parentheses):
+#   MIB           size of the topic (1024)
+#   ROUNDS        number of comparisons (3)
+#   NO_BUILD      if set, reuses the compiled benchmark classes
+#   WORK          data directory with room for three times MIB, deleted first
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/coldread}

@@ -1,8 +1,13 @@
 #!/usr/bin/env bash
-# Measures what one client feels on a secured server while others misbehave: a producer that ignores its quota,
-# connections that do nothing, TLS handshakes that are never
-# finished, and logins with a wrong password without a pause.
-# Options by environment: IDLE (10000), UNFINISHED (200), WRONG (8, at a time), SECONDS_EACH (15), ROUNDS (3), WORK (a folder, emptied).
+# Measures a producer's latency on a secured server while other clients ignore their quota, hold idle connections, leave TLS
+# handshakes incomplete and retry a wrong password.
+# Environment variables (defaults in parentheses):
+#   IDLE          idle connections (10000)
+#   UNFINISHED    incomplete handshakes (200)
+#   WRONG         concurrent clients with a wrong password (8)
+#   SECONDS_EACH  duration of a phase (15)
+#   ROUNDS        number of rounds (3)
+#   WORK          data directory, deleted first
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/crowd}
@@ -11,7 +16,7 @@ freshet_home
 (cd "$root" && mvn -q -Dquick -Dmaven.test.skip=true -pl tests -am test-compile dependency:build-classpath -Dmdep.outputFile="$root/tests/target/bench.cp" -Dmdep.includeScope=runtime)
 rm -rf "$work"
 mkdir -p "$work"
-ulimit -n "$(ulimit -Hn)" # both processes have a file for each connection
+ulimit -n "$(ulimit -Hn)" # both processes need a file descriptor per connection
 "$FRESHET_DIST/bin/freshet" up --secure --data "$work/data" --port 0 --http-port 0 >"$work/server.log" 2>&1 &
 server=$!
 trap 'kill "$server"; wait "$server" || true' EXIT

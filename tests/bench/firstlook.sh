@@ -1,8 +1,13 @@
 #!/usr/bin/env bash
-# Measures how soon the console of a big cluster shows something after a start: its first answers, and its first paint in Chromium where
-# that and tests/console/node_modules are installed (npm ci there).
-# Options by environment: TOPICS (10000), READERS (2000 consumer groups), ROUNDS (3), WORK (a folder for the data).
-# KAFKA_OPTS and KAFKA_HEAP_OPTS reach the server.
+# Measures the console's first responses after the start of a large cluster. Also measures the first paint if Chromium and
+# tests/console/node_modules (run npm ci there) are installed.
+# Environment variables (defaults in parentheses):
+#   TOPICS        number of topics (10000)
+#   READERS       number of consumer groups (2000)
+#   ROUNDS        number of restarts (3)
+#   NO_BUILD      if set, reuses the compiled benchmark classes
+#   WORK          data directory, deleted first
+# KAFKA_OPTS and KAFKA_HEAP_OPTS apply to the Freshet server.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/firstlook}

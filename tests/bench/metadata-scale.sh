@@ -1,9 +1,16 @@
 #!/usr/bin/env bash
-# Measures a voter of the metadata quorum (alone in its quorum, 2 GiB heap, flushes real) with many partitions and objects, and how it
-# grows from a tenth of that. Each phase is a process that ends like kill -9. Prints a table with the ratio of both sizes.
-# Options by environment: PARTITIONS (200000), OBJECTS (5000000), SIZES (tenth,full), PHASES (topics,objects,measure,restart;
-# a later call may go on with those that are missing), SECONDS_EACH (30), FILL_SECONDS (600 for each call of the phase "objects"), HEAP
-# (2g), WORK (a folder with room for 10 GB), NO_BUILD (any value: the class files are as they should be).
+# Measures a single metadata voter with many partitions and objects, at full size and at one tenth of it. Each phase is a
+# process that ends with a simulated crash.
+# Environment variables (defaults in parentheses):
+#   PARTITIONS    partitions at full size (200000)
+#   OBJECTS       objects at full size (5000000)
+#   SIZES         sizes to measure (tenth,full)
+#   PHASES        phases to run; a later run can continue with the rest (topics,objects,measure,restart)
+#   SECONDS_EACH  duration of a timed load (30)
+#   FILL_SECONDS  time limit for one run of the objects phase (600)
+#   HEAP          the voter's heap (2g)
+#   NO_BUILD      if set, reuses the compiled benchmark classes
+#   WORK          data directory with room for 10 GB; the topics phase deletes the data of its size
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/scale}
@@ -14,7 +21,7 @@ if [ ! -f "$root/tests/target/bench.cp" ] || [ -z "${NO_BUILD:-}" ]; then
 fi
 mkdir -p "$work"
 heap=${HEAP:-2g}
-# As the server runs (bin/freshet-env.sh).
+# The server's garbage collector flags, from bin/freshet-env.sh.
 collector=(-XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
   -XX:+UnlockExperimentalVMOptions -XX:G1NewSizePercent=20)
 for size in $(tr , ' ' <<<"${SIZES:-tenth,full}"); do
@@ -30,7 +37,7 @@ for size in $(tr , ' ' <<<"${SIZES:-tenth,full}"); do
   done
 done
 touch "$work/tenth.results" "$work/full.results"
-# The last figure of each name counts; but fills may take several calls, whose times add up.
+# Report the last value of each figure, except that fill times are summed over runs.
 awk '$1 != "RESULT" { next }
   { full = FILENAME ~ /full.results$/
     if (!($2 in order)) { order[$2] = ++n; name[n] = $2 }

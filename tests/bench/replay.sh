@@ -1,9 +1,17 @@
 #!/usr/bin/env bash
-# Measures what a replay of cold data does to the tail: latencies of a steady load before, during and after it, and their ratios.
-# Options by environment: MIB (1024), READERS (4), REPLAY_RATE (MiB/s of all readers together, 0: no limit), TAIL_RATE (10 MiB/s),
-# LINGER_MS (5), SECONDS_EACH (20), NICE (10: priority of the replaying process), ROUNDS (3 replays, each of other data), WORK (a folder with
-# room for the data).
-# KAFKA_OPTS and KAFKA_HEAP_OPTS reach the server.
+# Measures the latency of a steady load before, during and after a replay of cold data.
+# Environment variables (defaults in parentheses):
+#   MIB           size of each cold topic (1024)
+#   READERS       concurrent readers (4)
+#   REPLAY_RATE   total read limit in MiB/s; 0 is unlimited (0)
+#   TAIL_RATE     steady load in MiB/s (10)
+#   LINGER_MS     linger.ms of its producer (5)
+#   SECONDS_EACH  duration of the phases without a replay (20)
+#   NICE          priority of the reading process (10)
+#   ROUNDS        number of replays, each of a different topic (3)
+#   NO_BUILD      if set, reuses the compiled benchmark classes
+#   WORK          data directory, deleted first
+# KAFKA_OPTS and KAFKA_HEAP_OPTS apply to the Freshet server.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/replay}

@@ -1,9 +1,14 @@
 #!/usr/bin/env bash
-# Measures the s3 lane: a server with `--wal s3` on an S3 server in a process of its own, as it is ("direct") and behind a delay
-# like S3's ("latency"). Prints requests for each GiB, produce latency, and whether each aim was met.
-# Options by environment: STORES (direct,latency), LOADS (comma list of idle, trickle, outage, defaults, commits, transactions and MiB/s;
-# 1,idle,12.5,10,100,trickle,outage), SECONDS_EACH (20), IDLE_SECONDS (60), LINGER_MS (5), OVERRIDES (comma list of name=value for the server),
-# NO_BUILD (any value: the class files are as they should be), WORK (a folder with room for some GiB, emptied).
+# Measures the latency and the requests per GiB of the S3 WAL, using an S3 server in a separate process.
+# Environment variables (defaults in parentheses):
+#   STORES        direct: no added latency; latency: simulated S3 latency (direct,latency)
+#   LOADS         comma-separated list of the loads in README.md (1,idle,12.5,10,100,trickle,outage)
+#   SECONDS_EACH  duration of a timed load (20)
+#   IDLE_SECONDS  duration of the idle load (60)
+#   LINGER_MS     linger.ms of the producers (5)
+#   OVERRIDES     comma-separated key=value settings for the server (none)
+#   NO_BUILD      if set, reuses the compiled benchmark classes
+#   WORK          data directory with room for a few GiB, deleted first
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/s3wal}

@@ -1,9 +1,14 @@
 #!/usr/bin/env bash
-# Measures how fresh many tables are. Then the latencies of a steady load without and with a table of its topic, and without and with
-# writers that are far behind. Last, as a control, without and with an unrelated process of the writer's priority.
-# The broker uploads once in each phase. A WORK in memory (/dev/shm/…) leaves out the noise of the disk.
-# Options by environment: TABLES (50), TAIL_RATE (2 MiB/s), SECONDS_EACH (10), ROUNDS (5), LAG_MS (60000, of the loaded topic), WORK (a folder with room for the data),
-# WRITER (beside: in a process beside the broker of the load, as by default; inside: in that broker's own process; apart: in a broker of its own).
+# Measures the freshness of many tables and the effect of table writers on a steady load. The broker uploads once per phase.
+# Environment variables (defaults in parentheses):
+#   TABLES        number of tables (50)
+#   TAIL_RATE     steady load in MiB/s (2)
+#   SECONDS_EACH  duration of a phase (10)
+#   ROUNDS        number of rounds (5)
+#   LAG_MS        table.lag.ms of the loaded topic (60000)
+#   WRITER        beside: a separate process; inside: the broker process; apart: a dedicated broker (beside)
+#   NO_BUILD      if set, reuses the compiled benchmark classes
+#   WORK          data directory, deleted first; a directory in /dev/shm excludes disk noise
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/tables}

@@ -1,8 +1,14 @@
 #!/usr/bin/env bash
-# Measures what live views of the console do to a steady load of producers: latencies without and with them in turn, and their ratios.
-# Options by environment: TAILS (10 live views of the loaded topic), TAIL_RATE (5 MiB/s), LINGER_MS (5), SECONDS_EACH (20), ROUNDS (5),
-# WORK (a folder with room for the data).
-# KAFKA_OPTS and KAFKA_HEAP_OPTS reach the server.
+# Measures the latency of a steady load with and without live views in the console.
+# Environment variables (defaults in parentheses):
+#   TAILS         live views of the loaded topic (10)
+#   TAIL_RATE     steady load in MiB/s (5)
+#   LINGER_MS     linger.ms of its producer (5)
+#   SECONDS_EACH  duration of a phase (20)
+#   ROUNDS        number of rounds (5)
+#   NO_BUILD      if set, reuses the compiled benchmark classes
+#   WORK          data directory, deleted first
+# KAFKA_OPTS and KAFKA_HEAP_OPTS apply to the Freshet server.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 work=${WORK:-$root/tests/target/tails}
