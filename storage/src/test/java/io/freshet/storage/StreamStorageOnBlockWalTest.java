@@ -56,6 +56,7 @@ class StreamStorageOnBlockWalTest {
     private ExecutorService executor;
     private StreamStorage storage;
     private ObjectSegmentReader reader;
+    private long uploadIntervalMs = 500;
 
     @BeforeEach
     void start() {
@@ -72,10 +73,6 @@ class StreamStorageOnBlockWalTest {
     }
 
     private void open() {
-        open(500);
-    }
-
-    private void open(long uploadIntervalMs) {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         reader = new ObjectSegmentReader(
                 new IndexCache(store, 16 << 20, 64 << 10, meters),
@@ -223,9 +220,9 @@ class StreamStorageOnBlockWalTest {
     @Test
     void opensAThousandStreamsInTime() throws Exception {
         // The second batch of each stream must stay in the WAL, however slow the machine is.
-        long uploadIntervalMs = TimeUnit.HOURS.toMillis(1);
+        uploadIntervalMs = TimeUnit.HOURS.toMillis(1);
         close();
-        open(uploadIntervalMs);
+        open();
         List<Owner> owners = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
             metadata.createStream(i, BROKER_ID, 1);
@@ -237,7 +234,7 @@ class StreamStorageOnBlockWalTest {
         owners.forEach(owner -> owner.append(ledger, 200));
         close();
         long start = System.nanoTime();
-        open(uploadIntervalMs);
+        open();
         List<CompletableFuture<StreamLog>> opening = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
             opening.add(storage.open(i, metadata.moveStream(i, BROKER_ID), owners.get(i)));
