@@ -174,7 +174,6 @@ class ArchitectureTest {
                         "io.freshet.common.runtime..",
                         "io.freshet.cli..",
                         "io.freshet.broker.server..",
-                        "io.freshet.recovery..",
                         "io.freshet.recovery..", // runs on the thread of a command
                         "io.freshet.table..") // Iceberg blocks, so that module has threads of its own
                 .and()

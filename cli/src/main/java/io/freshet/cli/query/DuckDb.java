@@ -128,7 +128,11 @@ final class DuckDb {
                     .start();
             process.getOutputStream().close();
             try (java.io.BufferedReader output = process.inputReader()) {
-                output.lines().filter(line -> !line.isBlank()).forEach(progress);
+                output.lines()
+                        .map(line ->
+                                line.replace("\u001b[0m", "")) // some Maven builds reset colors even when they are off
+                        .filter(line -> !line.isBlank())
+                        .forEach(progress);
             }
             int code = process.waitFor();
             return code == 0 ? null : "Maven failed to download it (exit code " + code + ")";
