@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs Kafka's command line tools from the packaged distribution. */
+@Slow.Tools
 class ToolsST {
     @TempDir
     static Path folder;
