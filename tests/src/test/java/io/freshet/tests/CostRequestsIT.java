@@ -138,8 +138,8 @@ class CostRequestsIT {
                 "s3",
                 "storage.upload.bytes",
                 Integer.toString(14 << 20),
-                "storage.upload.interval.ms", // longer than it takes to write enough for a multipart upload
-                "15000",
+                "storage.upload.interval.ms",
+                "60000",
                 "wal.capacity.bytes", // an upload has a quarter of the smallest lane at most
                 Integer.toString(64 << 20),
                 "wal.s3.capacity.bytes",

@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks an integration or system test that must not share the CPUs with another test class, because it asserts a time bound or saturates the
+ * Marks an integration or system test that must not share the CPUs with another test class, because it asserts a tight time bound or saturates the
  * machine. All other classes run two at a time.
  */
 @Tag("alone")

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import org.gaul.s3proxy.S3Proxy;
 import org.gaul.s3proxy.auth.AuthenticationType;
 import org.gaul.s3proxy.nio2blob.FilesystemNio2BlobStore;
@@ -48,9 +50,9 @@ final class S3Server implements AutoCloseable {
                 .jettyMaxThreads(64)
                 .build();
         proxy.start();
-        while (!proxy.getState().equals("STARTED")) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> proxy.getState().equals("STARTED"));
         return proxy;
     }
 
