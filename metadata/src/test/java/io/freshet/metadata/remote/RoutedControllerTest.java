@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Randomness;
 import io.freshet.metadata.command.Codec;
 import io.freshet.metadata.command.CommandReader;
 import io.freshet.metadata.command.CommandType;
@@ -38,7 +39,20 @@ class RoutedControllerTest {
     private final CommandType<Integer, Integer> repeatable = once.repeatable();
     private final CommandType<Integer, Integer> urgent = repeatable.notLogged().urgent();
     private final RoutedController controller = new RoutedController(
-            host, new CommandRouting(channel, time, time, () -> 0, new SimpleMeterRegistry(), LIMITS));
+            host, new CommandRouting(channel, time, time, new MaximumJitter(), new SimpleMeterRegistry(), LIMITS));
+
+    /** Makes every backoff as long as it can be. */
+    private static final class MaximumJitter implements Randomness {
+        @Override
+        public long nextLong() {
+            return 0;
+        }
+
+        @Override
+        public long nextLong(long bound) {
+            return bound - 1;
+        }
+    }
 
     RoutedControllerTest() {
         runsHere(host);
