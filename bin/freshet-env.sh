@@ -24,14 +24,14 @@ freshet_home() {
   name=freshet-$(sed -n '/<version>/{s|.*<version>\(.*\)</version>.*|\1|p;q;}' "$root/pom.xml")
   archive=$root/bin/target/$name.tgz
   FRESHET_DIST=$root/bin/target/$name/$name
-  if [ ! -f "$archive" ] || [ ! -d "$FRESHET_DIST/lib" ] || freshet_stale "$root" "$archive"; then
+  if [ ! -f "$archive" ] || [ ! -d "$FRESHET_DIST/lib" ] || freshet_stale "$root" "$archive" "$root/tests"; then
     freshet_build "$root"
   fi
 }
 
-# Succeeds if a source file below $1 is newer than the archive $2.
+# Succeeds if a source file below $1 is newer than the file $2. The directory $3, if given, is ignored.
 freshet_stale() {
-  [ -n "$(find "$1" \( -path '*/target' -o -path "$1/tests" \) -prune -o \( -path '*/src/main/*' -o -name pom.xml -o -path "$1/config/*" \) -type f -newer "$2" -print -quit)" ]
+  [ -n "$(find "$1" \( -path '*/target' -o -path "${3:-}" \) -prune -o \( -path '*/src/main/*' -o -name pom.xml -o -path "$1/config/*" \) -type f -newer "$2" -print -quit)" ]
 }
 
 freshet_build() {

@@ -76,12 +76,9 @@
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <freshet.dist>${project.basedir}/../bin/target/freshet-${project.version}/freshet-${project.version}</freshet.dist>
-            <freshet.fork>${surefire.forkNumber}</freshet.fork>
+            <!-- Maven resolves a value that consists only of this expression to nothing. -->
+            <freshet.fork>0${surefire.forkNumber}</freshet.fork>
           </systemPropertyVariables>
-          <environmentVariables>
-            <!-- Inherited by the servers and tools that tests start. -->
-            <KAFKA_JVM_PERFORMANCE_OPTS>${test.jit}</KAFKA_JVM_PERFORMANCE_OPTS>
-          </environmentVariables>
         </configuration>
         <!-- Each class runs in exactly one execution, also when it is selected by name. -->
         <executions>
@@ -90,12 +87,21 @@
             <configuration>
               <excludedGroups>alone | kerberos</excludedGroups>
               <forkCount>${test.forks}</forkCount>
+              <environmentVariables>
+                <!-- Inherited by the servers and tools that tests start. -->
+                <KAFKA_JVM_PERFORMANCE_OPTS>${test.jit}</KAFKA_JVM_PERFORMANCE_OPTS>
+              </environmentVariables>
             </configuration>
           </execution>
           <execution>
             <id>alone</id>
             <goals><goal>integration-test</goal></goals>
-            <configuration><excludedGroups>!alone</excludedGroups></configuration>
+            <configuration>
+              <excludedGroups>!alone</excludedGroups>
+              <!-- These classes assert time bounds and run heavy loads, so servers keep the JIT compilers of a release. -->
+              <argLine>@{jacoco.agent} ${test.jvm.args}</argLine>
+              <environmentVariables><FRESHET_TOOL_TIER>1</FRESHET_TOOL_TIER></environmentVariables>
+            </configuration>
           </execution>
           <execution>
             <!-- A JVM keeps the first Kerberos configuration that it reads, and the table tests read one. -->

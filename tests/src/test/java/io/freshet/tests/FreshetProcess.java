@@ -28,7 +28,8 @@ final class FreshetProcess implements AutoCloseable {
     private static final int PORT_RANGES = 4;
 
     private static final int PORTS = 690;
-    private static final int FIRST_PORT = 30_000 + PORTS * (Integer.getInteger("freshet.fork", 0) % PORT_RANGES);
+    private static final int FIRST_PORT =
+            30_000 + PORTS * (Integer.parseInt(System.getProperty("freshet.fork", "0")) % PORT_RANGES);
     private static final int PORTS_EACH = 10;
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger(PORTS_EACH * new Random().nextInt(PORTS / PORTS_EACH));

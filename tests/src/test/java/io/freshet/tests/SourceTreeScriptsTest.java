@@ -60,6 +60,30 @@ class SourceTreeScriptsTest {
         assertThat(Files.readAllLines(root.resolve("builds"))).hasSize(2);
     }
 
+    @Test
+    void aChangeInTheTestsModuleRebuildsTheSimulatorButNotTheDistribution() throws Exception {
+        distribution();
+        Path archive = root.resolve("bin/target/freshet-0.3.0.tgz");
+        Path source = Files.createDirectories(root.resolve("tests/src/main")).resolve("Simulation.java");
+        Files.setLastModifiedTime(
+                Files.createFile(source),
+                FileTime.fromMillis(Files.getLastModifiedTime(archive).toMillis() + 60_000));
+
+        distribution();
+        Command isStale = Command.exec(
+                30,
+                Map.of(),
+                List.of(
+                        "bash",
+                        "-euc",
+                        ". \"$0/bin/freshet-env.sh\"; freshet_stale \"$0\" \"$1\"",
+                        root.toString(),
+                        archive.toString()));
+
+        assertThat(Files.readAllLines(root.resolve("builds"))).hasSize(1);
+        assertThat(isStale.code()).as(isStale.errors()).isZero();
+    }
+
     private Path distribution() throws IOException, InterruptedException {
         Command result = Command.exec(
                 30,

@@ -167,11 +167,12 @@ class TablesST {
                 TopicLog all = log.withAborted()) {
             Tables.publish(warehouse, all, settings, () -> false, commit -> {});
 
-            await().untilAsserted(() -> assertThat(
-                            Tables.verify(warehouse, name, TableRange.WHOLE, Optional.of(client), Map.of())
-                                    .findings())
-                    .hasSize(PARTITIONS)
-                    .allMatch(finding -> finding.contains("10 rows belong to aborted transactions")));
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(
+                                    Tables.verify(warehouse, name, TableRange.WHOLE, Optional.of(client), Map.of())
+                                            .findings())
+                            .hasSize(PARTITIONS)
+                            .allMatch(finding -> finding.contains("10 rows belong to aborted transactions")));
         }
     }
 

@@ -84,7 +84,7 @@ class MetricsReferenceTest {
     }
 
     private static List<Path> productSourceDirectories() throws IOException {
-        try (Stream<Path> modules = Files.list(Path.of(".."))) {
+        try (Stream<Path> modules = Stream.concat(Files.list(Path.of("..")), Files.list(Path.of("..", "features")))) {
             return modules.filter(module -> !module.endsWith("tests"))
                     .map(module -> module.resolve("src/main/java"))
                     .filter(Files::isDirectory)
