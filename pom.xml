@@ -27,10 +27,12 @@
     <module>broker</module>
     <module>features/cost</module>
     <module>features/link</module>
+    <module>features/registry</module>
     <module>features/tables</module>
     <module>features/zones</module>
     <module>server</module>
     <module>schema</module>
+    <module>registry</module>
     <module>table</module>
     <module>recovery</module>
     <module>cli</module>
@@ -141,6 +143,7 @@
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-cost</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-link</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-registry</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-zones</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-tables</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId><version>${project.version}</version></dependency>
@@ -148,6 +151,7 @@
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-schema</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-schema</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-registry</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-table</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>

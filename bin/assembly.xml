@@ -39,6 +39,7 @@
         <exclude>*:pom</exclude>
         <exclude>io.freshet:freshet-tools</exclude>
         <exclude>io.freshet:freshet-launcher</exclude>
+        <exclude>io.freshet:freshet-registry</exclude>
         <exclude>io.freshet:freshet-schema</exclude>
         <exclude>org.apache.iceberg:*</exclude>
         <exclude>dev.failsafe:*</exclude>
@@ -74,6 +75,7 @@
       <outputDirectory>lib/table</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
+        <include>io.freshet:freshet-registry</include>
         <include>io.freshet:freshet-schema</include>
         <include>org.apache.iceberg:*</include>
         <include>dev.failsafe:*</include>

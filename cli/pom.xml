@@ -17,6 +17,7 @@
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-metadata</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-registry</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-table</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-recovery</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>

@@ -38,7 +38,8 @@ public record FeatureContext(
         Storage storage,
         Topics topics,
         Endpoints endpoints,
-        Cluster cluster) {
+        Cluster cluster,
+        BuiltInRegistry registry) {
 
     /** Time, randomness and metrics of this process. */
     public record Services(Clock clock, Scheduler scheduler, Randomness randomness, MeterRegistry meters) {}

@@ -3,6 +3,7 @@ package io.freshet.common.table;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.registry.RegistryEngine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.JarURLConnection;
@@ -64,6 +65,19 @@ public final class TableEngines {
         } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
             throw missing("validate records against schemas", e);
         }
+    }
+
+    /** The built-in schema registry, which needs the same libraries; INVALID if this installation has none. */
+    public static RegistryEngine registry() {
+        try {
+            return LoadedRegistry.ENGINE;
+        } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
+            throw missing("serve the schema registry", e);
+        }
+    }
+
+    private static final class LoadedRegistry {
+        static final RegistryEngine ENGINE = find(RegistryEngine.class);
     }
 
     private static FreshetException missing(String what, LinkageError e) {

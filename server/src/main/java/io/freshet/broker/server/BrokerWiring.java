@@ -10,6 +10,7 @@ import io.freshet.broker.authentication.ScramUsers;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.ZoneSettings;
+import io.freshet.broker.feature.BuiltInRegistry;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.http.LoginPage;
 import io.freshet.broker.http.TokenEndpoint;
@@ -299,7 +300,8 @@ final class BrokerWiring {
                         kafka::routeWrites,
                         kafka::routeFetches),
                 new FeatureContext.Endpoints(kafka.router(), quorum.wiring.rights(), http.routes(), questions),
-                new PeerWiring(config, runtime, quorum.node).open(questions, opened));
+                new PeerWiring(config, runtime, quorum.node).open(questions, opened),
+                new BuiltInRegistry());
     }
 
     private void serveInspection(FeatureContext context, QuorumNode node, WalWiring wal, String bootstrap) {
