@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.registry.protobuf;
+
+import io.freshet.registry.format.ParsedSchema;
+import io.freshet.registry.format.SchemaFormat;
+import io.freshet.schema.RegisteredSchema.Reference;
+import io.freshet.schema.protobuf.ProtobufDefinition;
+import java.util.List;
+
+/** Protobuf schemas, as the text of a .proto file or as its descriptor in Base64. */
+public final class ProtobufFormat implements SchemaFormat {
+    @Override
+    public ParsedSchema parse(String text, List<Reference> references) {
+        return new Parsed(ProtobufDefinition.parse(text, references));
+    }
+
+    private record Parsed(ProtobufDefinition definition) implements ParsedSchema {
+        @Override
+        public String text() {
+            return definition.text();
+        }
+
+        @Override
+        public String text(String format) {
+            return format.equalsIgnoreCase("serialized") ? definition.serialized() : text();
+        }
+
+        @Override
+        public String identity() {
+            return definition.identity();
+        }
+
+        @Override
+        public ParsedSchema normalized() {
+            return new Parsed(definition.normalized());
+        }
+
+        @Override
+        public List<String> problemsReading(ParsedSchema writer) {
+            return ProtobufCompatibility.problems(definition, ((Parsed) writer).definition);
+        }
+    }
+}
