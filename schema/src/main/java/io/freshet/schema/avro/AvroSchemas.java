@@ -48,6 +48,11 @@ public final class AvroSchemas {
         }
     }
 
+    /** The named types that the references define. Call it only for a schema that {@link #parse} accepts. */
+    public static List<Schema> referencedTypes(RegisteredSchema schema) {
+        return List.copyOf(withReferences(schema).getTypes().values());
+    }
+
     private static Schema.Parser withReferences(RegisteredSchema schema) {
         Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
         schema.references().forEach(reference -> parser.parseInternal(reference.text()));
