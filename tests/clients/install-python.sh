@@ -1,13 +1,25 @@
 #!/usr/bin/env bash
-# Installs recent versions of kafka-python and confluent-kafka (librdkafka) from conda-forge, where the tests look for them.
-# With the argument pyiceberg, installs PyIceberg instead; it is large, and only PyIcebergST needs it.
+# Installs Python clients from conda-forge, where the tests look for them, or completes an earlier installation. The argument selects one:
+#
+#   python      kafka-python, and confluent-kafka (librdkafka) with its Avro serializer; the default
+#   pyiceberg   PyIceberg, which is large and only needed by PyIcebergST
+#   serializers confluent-kafka with all its serializers, and pytest, for tests/registry/run.sh
 set -euo pipefail
 prefix=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)/target/${1:-python}
-packages=(python=3.12 kafka-python=2.3.0 python-confluent-kafka=2.14.0 python-gssapi)
-[ "${1:-}" = pyiceberg ] && packages=(python=3.13 pyiceberg=0.11.1 pyarrow)
-[ -x "$prefix/bin/python" ] && exit 0
+confluent=(python=3.12 python-confluent-kafka=2.14.0 attrs authlib cachetools certifi fastavro httpx)
+case ${1:-python} in
+  python) packages=("${confluent[@]}" kafka-python=2.3.0 python-gssapi) ;;
+  pyiceberg) packages=(python=3.13 pyiceberg=0.11.1 pyarrow) ;;
+  serializers) packages=("${confluent[@]}" googleapis-common-protos jsonschema orjson protobuf pytest pytest-asyncio pytest-timeout) ;;
+  *) echo "Usage: $0 [python|pyiceberg|serializers]" >&2; exit 2 ;;
+esac
+installed=$prefix/freshet-packages.txt
+[ -x "$prefix/bin/python" ] && [ "$(cat "$installed" 2>/dev/null)" = "${packages[*]}" ] && exit 0
 if ! command -v micromamba >/dev/null; then
   echo "install-python.sh needs micromamba on the PATH; install it and run this again" >&2
   exit 1
 fi
-micromamba create -q -y -p "$prefix" -c conda-forge "${packages[@]}"
+action=create
+[ -x "$prefix/bin/python" ] && action=install
+micromamba "$action" -q -y -p "$prefix" -c conda-forge "${packages[@]}"
+echo "${packages[*]}" >"$installed"
