@@ -20,6 +20,7 @@ import io.freshet.metadata.command.FeatureCommandTypes;
 import io.freshet.metadata.command.MemberCommandTypes;
 import io.freshet.metadata.command.QueryTypes;
 import io.freshet.metadata.command.QuotaCommandTypes;
+import io.freshet.metadata.command.RegistryCommandTypes;
 import io.freshet.metadata.command.StreamCommandTypes;
 import io.freshet.metadata.command.TopicCommandTypes;
 import io.freshet.metadata.command.UserCommandTypes;
@@ -317,6 +318,14 @@ public interface ClusterController extends StateQueries {
     /** The same for the entries of cluster links. INVALID below {@link FreshetVersion#LINKS}. */
     default CompletableFuture<Boolean> swapLinkEntries(List<CatalogCommandTypes.EntryChange> changes) {
         return submit(CatalogCommandTypes.SWAP_LINK_ENTRIES, changes);
+    }
+
+    /**
+     * Applies those of the consecutive commits that continue the schema registry's revision, and returns the resulting revision.
+     * They must be in the bucket. CORRUPT if one belongs to another history; INVALID below {@link FreshetVersion#REGISTRY}.
+     */
+    default CompletableFuture<Long> applyRegistryCommits(List<RegistryCommit> commits) {
+        return submit(RegistryCommandTypes.APPLY_REGISTRY_COMMITS, commits);
     }
 
     /**

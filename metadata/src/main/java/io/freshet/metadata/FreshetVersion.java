@@ -36,6 +36,9 @@ public final class FreshetVersion {
     /** Zone routing, whose requests earlier releases do not serve. */
     public static final short ZONES = QUORUM_MIRROR;
 
+    /** The schema registry. */
+    public static final short REGISTRY = QUORUM_MIRROR;
+
     /** What this version knows. */
     public static final Range SUPPORTED = new Range(SINGLE, QUORUM_MIRROR);
 

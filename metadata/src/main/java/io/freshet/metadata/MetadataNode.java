@@ -23,6 +23,11 @@ public interface MetadataNode extends AutoCloseable {
         return CatalogEntries.NONE;
     }
 
+    /** The schema registry as applied here; the caller closes it. Throws UNAVAILABLE while a snapshot replaces the state. */
+    default RegistryView registry() {
+        return RegistryView.EMPTY;
+    }
+
     /** Whether {@link #manifests()} knows every manifest and object; else those of the streams that this broker leads only. */
     default boolean keepsEverything() {
         return true;

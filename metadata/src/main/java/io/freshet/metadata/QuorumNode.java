@@ -191,6 +191,11 @@ public final class QuorumNode implements MetadataNode {
     }
 
     @Override
+    public RegistryView registry() {
+        return state.registry();
+    }
+
+    @Override
     public Manifests manifests() {
         return state.manifests();
     }

@@ -24,7 +24,8 @@ public record CommandTypes(Map<Short, CommandType<?, ?>> byId) {
                     StreamCommandTypes.ALL,
                     QueryTypes.ALL,
                     WalCommandTypes.ALL,
-                    CatalogCommandTypes.ALL)
+                    CatalogCommandTypes.ALL,
+                    RegistryCommandTypes.ALL)
             .flatMap(List::stream)
             .toList());
 

@@ -12,6 +12,7 @@ import io.freshet.metadata.command.FeatureCommandTypes;
 import io.freshet.metadata.command.MemberCommandTypes;
 import io.freshet.metadata.command.QueryTypes;
 import io.freshet.metadata.command.QuotaCommandTypes;
+import io.freshet.metadata.command.RegistryCommandTypes;
 import io.freshet.metadata.command.StreamCommandTypes;
 import io.freshet.metadata.command.TokenCommandTypes;
 import io.freshet.metadata.command.TopicCommandTypes;
@@ -67,6 +68,7 @@ public final class ActiveController implements ClusterController {
                 offset -> queue.ask(state -> CompletableFuture.completedFuture(mirroredOffset.applyAsLong(offset))));
         table.decide(CatalogCommandTypes.SWAP_CATALOG_ENTRIES, CatalogCommands::swap);
         table.decide(CatalogCommandTypes.SWAP_LINK_ENTRIES, CatalogCommands::swapLinks);
+        table.decide(RegistryCommandTypes.APPLY_REGISTRY_COMMITS, RegistryCommands::apply);
     }
 
     /** What has to be called regularly, and when something has changed, for brokers' sessions to end and their partitions to move. */

@@ -33,6 +33,7 @@ public abstract sealed class OwnRecord implements ApiMessage
                 MemberRecord,
                 MoveWishRecord,
                 LaneChangedRecord,
+                RegistryRecord,
                 EntryRecord {
     /** The first of the api keys that are ours; Kafka's own are far below. */
     public static final short FIRST_API_KEY = 20001;
@@ -63,6 +64,7 @@ public abstract sealed class OwnRecord implements ApiMessage
             case LaneChangedRecord.API_KEY -> new LaneChangedRecord();
             case CatalogRecord.API_KEY -> new CatalogRecord();
             case LinkRecord.API_KEY -> new LinkRecord();
+            case RegistryRecord.API_KEY -> new RegistryRecord();
             default ->
                 throw new UnsupportedVersionException("Unknown metadata record kind " + apiKey
                         + ": it was written by a newer version; upgrade this node");

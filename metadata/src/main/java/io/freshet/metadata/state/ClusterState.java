@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.metadata.CatalogEntries;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.Manifests;
+import io.freshet.metadata.RegistryView;
 import io.freshet.metadata.log.LogHistory;
 import io.freshet.metadata.record.EntryRecord;
 import io.freshet.metadata.record.NextIdsRecord;
@@ -14,6 +15,7 @@ import io.freshet.metadata.record.RowsRecord;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataDelta;
@@ -43,6 +45,9 @@ public final class ClusterState {
     /** In memory like the image, and never ahead of it. */
     private volatile NamedEntries entries = NamedEntries.NONE;
 
+    /** Incremented before and after a snapshot replaces the tables, so it is odd while they are incomplete. */
+    private final AtomicLong replacements = new AtomicLong();
+
     /** A state whose tables are known to belong to the log that it will be given. */
     public ClusterState(ManifestStore store) {
         this(store, LogHistory.UNQUESTIONED);
@@ -69,6 +74,18 @@ public final class ClusterState {
 
     public CatalogEntries links() {
         return entries.links();
+    }
+
+    /** From any thread; see {@link io.freshet.metadata.MetadataNode#registry}. */
+    public RegistryView registry() {
+        long before = replacements.get();
+        RegistryView view = FrozenRegistry.of(store);
+        if (before % 2 != 0 || replacements.get() != before) {
+            view.close();
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "This node is loading a metadata snapshot; retry, or use another broker");
+        }
+        return view;
     }
 
     /** The last log offset in the image; −1 if none. */
@@ -176,6 +193,7 @@ public final class ClusterState {
         }
         boolean isInTables = end.offset() - 1 <= store.appliedOffset();
         if (!isInTables) {
+            replacements.incrementAndGet();
             store.clear();
         }
         // Readers keep the old entries meanwhile: a linked topic must never look like an ordinary one.
@@ -197,6 +215,7 @@ public final class ClusterState {
         entries = next;
         if (!isInTables) {
             store.markApplied(new OffsetAndEpoch(end.offset() - 1, end.epoch()));
+            replacements.incrementAndGet();
         }
         image = delta.apply(new MetadataProvenance(end.offset() - 1, end.epoch(), lastContainedLogTimeMs, true));
         return delta;

@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -19,6 +18,9 @@ import org.rocksdb.Snapshot;
 final class FrozenTables implements AutoCloseable {
     private static final long READAHEAD_BYTES = 1L << 20;
     private static final int ROWS_PER_RECORD = 1024;
+
+    /** Only schemas reach it. A record ends with the row that exceeds it. */
+    private static final int BYTES_PER_RECORD = 256 << 10;
 
     private final ManifestStore store;
     private final RocksTables tables;
@@ -47,8 +49,8 @@ final class FrozenTables implements AutoCloseable {
 
     /** Has everything written so far, this instant's rows included, written to the disk. */
     void sync() {
-        try (FlushOptions all = new FlushOptions().setWaitForFlush(true)) {
-            tables.db().flush(all, tables.families());
+        try {
+            tables.flushAll();
         } catch (RocksDBException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE, "Cannot flush the manifest store to disk: " + e.getMessage(), e);
@@ -85,7 +87,7 @@ final class FrozenTables implements AutoCloseable {
             sink.accept(RowsRecord.partialMark());
         }
         for (Table table : Table.ALL) {
-            if (table != Table.META && store.isWhole(table)) {
+            if (table != Table.META && store.exists(table) && store.isWhole(table)) {
                 scan(table, rows -> forEachRun(table, rows, sink));
             }
         }
@@ -93,9 +95,13 @@ final class FrozenTables implements AutoCloseable {
 
     private static void forEachRun(Table table, RocksIterator rows, Consumer<RowsRecord> sink) {
         List<RowsRecord.Row> run = new ArrayList<>();
+        int runBytes = 0;
         for (rows.seekToFirst(); rows.isValid(); rows.next()) {
-            run.add(new RowsRecord.Row(rows.key(), rows.value()));
-            if (run.size() == ROWS_PER_RECORD) {
+            RowsRecord.Row row = new RowsRecord.Row(rows.key(), rows.value());
+            run.add(row);
+            runBytes += row.key().length + row.value().length;
+            if (run.size() == ROWS_PER_RECORD || runBytes >= BYTES_PER_RECORD) {
+                runBytes = 0;
                 sink.accept(new RowsRecord((byte) table.ordinal(), run));
                 run.clear();
             }

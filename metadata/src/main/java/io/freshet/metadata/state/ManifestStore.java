@@ -124,6 +124,11 @@ public final class ManifestStore implements AutoCloseable {
         return holdings == null || (table != Table.OBJECTS && table != Table.RETIRED);
     }
 
+    /** False for a table that is created by its first write, until then. */
+    boolean exists(Table table) {
+        return tables.exists(table);
+    }
+
     /** Whether every row of the table is kept. */
     boolean isWhole(Table table) {
         return keeps(table) && (holdings == null || table != Table.MANIFESTS);
@@ -161,7 +166,7 @@ public final class ManifestStore implements AutoCloseable {
         }
         tables.write(batch -> {
             for (Table table : Table.ALL) {
-                if (table != Table.META) {
+                if (table != Table.META && exists(table)) {
                     deleteAll(table, batch);
                 }
             }
@@ -226,7 +231,7 @@ public final class ManifestStore implements AutoCloseable {
         }
         tables.write(batch -> {
             for (RowsRecord.Row row : rows.rows()) {
-                batch.put(tables.family(Table.ALL[rows.table()]), row.key(), row.value());
+                batch.put(tables.familyToWrite(Table.ALL[rows.table()]), row.key(), row.value());
             }
         });
         versions.incrementAndGet(rows.table());
@@ -258,9 +263,9 @@ public final class ManifestStore implements AutoCloseable {
             changes.forEachChange((table, key, value) -> {
                 require(table);
                 if (value == null) {
-                    batch.delete(tables.family(table), key);
+                    batch.delete(tables.familyToWrite(table), key);
                 } else {
-                    batch.put(tables.family(table), key, value);
+                    batch.put(tables.familyToWrite(table), key, value);
                 }
             });
             batch.put(tables.family(Table.META), APPLIED, encodeApplied(last));
@@ -312,7 +317,7 @@ public final class ManifestStore implements AutoCloseable {
     }
 
     private byte @Nullable [] read(Table table, byte[] key) {
-        return tables.call(rocks -> rocks.get(tables.family(table), key));
+        return exists(table) ? tables.call(rocks -> rocks.get(tables.family(table), key)) : null;
     }
 
     /** Many rows in one native call; null stands for one that is not there. */
@@ -331,6 +336,9 @@ public final class ManifestStore implements AutoCloseable {
     }
 
     private void readAll(Table table, RowReader reader) {
+        if (!exists(table)) {
+            return;
+        }
         tables.call(rocks -> {
             try (RocksIterator rows = rocks.newIterator(tables.family(table))) {
                 reader.read(rows);

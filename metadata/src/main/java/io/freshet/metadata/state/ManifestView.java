@@ -13,6 +13,7 @@ import io.freshet.metadata.record.NextIdsRecord;
 import io.freshet.metadata.record.ObjectRecord;
 import io.freshet.metadata.record.OpenWalRecord;
 import io.freshet.metadata.record.OwnRecord;
+import io.freshet.metadata.record.RegistryRecord;
 import io.freshet.metadata.record.RemoveStreamRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord.RemovedSegment;
@@ -63,6 +64,11 @@ public final class ManifestView {
     /** Brokers, and the moves that are wished for. */
     public MemberView members() {
         return members;
+    }
+
+    /** The schema registry. */
+    public RegistryRows registry() {
+        return new RegistryRows(rows);
     }
 
     /** The stored part of a stream; null if there is none. */
@@ -167,6 +173,8 @@ public final class ManifestView {
             members.apply(wish);
         } else if (change instanceof LaneChangedRecord changed) {
             members.apply(changed);
+        } else if (change instanceof RegistryRecord registered) {
+            registry().apply(registered.commit());
         } else if (change instanceof RowsRecord) {
             throw new FreshetException(
                     ErrorKind.CORRUPT, "Found table rows in the metadata log; they are allowed only in snapshots");

@@ -5,9 +5,9 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
@@ -71,19 +71,35 @@ final class RocksTables implements AutoCloseable {
             .setLevel0SlowdownWritesTrigger(FILES_TO_SLOW_DOWN)
             .setLevel0StopWritesTrigger(2 * FILES_TO_SLOW_DOWN);
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
-    private final List<ColumnFamilyHandle> families = new ArrayList<>();
+    private final List<ColumnFamilyHandle> families = new CopyOnWriteArrayList<>();
     private final RocksDB db;
 
     private RocksTables(Path directory) throws RocksDBException {
-        List<ColumnFamilyDescriptor> descriptors = Arrays.stream(Table.ALL)
-                .map(table -> new ColumnFamilyDescriptor(table.columnFamilyName(), familyOptions))
-                .toList();
         try {
+            boolean hasRegistry = hasFamily(directory, Table.REGISTRY);
+            List<ColumnFamilyDescriptor> descriptors = Arrays.stream(Table.ALL)
+                    .filter(table -> table != Table.REGISTRY || hasRegistry)
+                    .map(this::descriptor)
+                    .toList();
             db = RocksDB.open(options, directory.toString(), descriptors, families);
         } catch (RocksDBException e) {
             closeOptions();
             throw e;
         }
+    }
+
+    private static boolean hasFamily(Path directory, Table table) throws RocksDBException {
+        if (!Files.exists(directory.resolve("CURRENT"))) {
+            return false;
+        }
+        try (Options none = new Options()) {
+            return RocksDB.listColumnFamilies(none, directory.toString()).stream()
+                    .anyMatch(name -> Arrays.equals(name, table.columnFamilyName()));
+        }
+    }
+
+    private ColumnFamilyDescriptor descriptor(Table table) {
+        return new ColumnFamilyDescriptor(table.columnFamilyName(), familyOptions);
     }
 
     /** Opens or makes the database in {@code directory}, which exists. */
@@ -112,8 +128,25 @@ final class RocksTables implements AutoCloseable {
         return families.get(table.ordinal());
     }
 
-    List<ColumnFamilyHandle> families() {
-        return families;
+    boolean exists(Table table) {
+        return table.ordinal() < families.size();
+    }
+
+    /** As {@link #family}, but creates the last table if it does not exist. Metadata thread. */
+    ColumnFamilyHandle familyToWrite(Table table) throws RocksDBException {
+        if (!exists(table)) {
+            synchronized (this) {
+                families.add(db.createColumnFamily(descriptor(table)));
+            }
+        }
+        return family(table);
+    }
+
+    /** Excludes the creation of a table: a flush that missed it could persist the applied offset without the table's rows. */
+    synchronized void flushAll() throws RocksDBException {
+        try (FlushOptions all = new FlushOptions().setWaitForFlush(true)) {
+            db.flush(all, families);
+        }
     }
 
     /** Runs {@code call} while the database stays open; what RocksDB says against it becomes CORRUPT. */
@@ -147,9 +180,7 @@ final class RocksTables implements AutoCloseable {
     /** Has everything written so far written to the disk. */
     void flush() {
         call(rocks -> {
-            try (FlushOptions all = new FlushOptions().setWaitForFlush(true)) {
-                rocks.flush(all, families);
-            }
+            flushAll();
             return true;
         });
     }

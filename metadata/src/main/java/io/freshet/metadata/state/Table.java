@@ -19,6 +19,9 @@ import java.nio.charset.StandardCharsets;
  * MEMBERS     brokerId int                         -> brokerEpoch long, flags byte, count int, per lane length int, name
  * MOVE_WISHES topicId uuid, partition int          -> targetBrokerId int
  * LANE_CHANGES topicId uuid                        -> a long 0; the topic was made with another WAL lane
+ * REGISTRY    byte 0                               -> revision long, checksum int
+ *             byte 1, key                          -> value; both in UTF-8
+ *             byte 2, revision long                -> checksum int
  * META        name                                 -> see ManifestStore; not part of snapshots
  * </pre>
  */
@@ -34,7 +37,9 @@ enum Table {
     WAL_FLOORS,
     MEMBERS,
     MOVE_WISHES,
-    LANE_CHANGES;
+    LANE_CHANGES,
+    /** Created by its first write, because earlier releases cannot open a database with an unknown column family. */
+    REGISTRY;
 
     /** Every table in its place in snapshots, by {@link #ordinal()}: new ones come last. */
     static final Table[] ALL = values();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.remote;
 
+import io.freshet.common.registry.RegistryStore;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.ObjectCommit;
 import io.freshet.common.stream.RetiredObject;
@@ -17,6 +18,7 @@ import io.freshet.metadata.ClusterController.RegisteredBroker;
 import io.freshet.metadata.ManifestPages;
 import io.freshet.metadata.ManifestQuery;
 import io.freshet.metadata.ObjectState;
+import io.freshet.metadata.RegistryCommit;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.balance.BalanceDescription;
 import io.freshet.metadata.balance.BalanceDescription.BrokerState;
@@ -36,6 +38,7 @@ import io.freshet.metadata.command.FeatureCommandTypes;
 import io.freshet.metadata.command.MemberCommandTypes;
 import io.freshet.metadata.command.QueryTypes;
 import io.freshet.metadata.command.QuotaCommandTypes;
+import io.freshet.metadata.command.RegistryCommandTypes;
 import io.freshet.metadata.command.StreamCommandTypes;
 import io.freshet.metadata.command.TokenCommandTypes;
 import io.freshet.metadata.command.TopicCommandTypes;
@@ -214,6 +217,13 @@ final class CommandSamples extends DrawnValues {
                         CatalogCommandTypes.SWAP_LINK_ENTRIES,
                         list(() -> new CatalogCommandTypes.EntryChange(text(), null, text())),
                         random.nextBoolean()),
+                new Sample<>(
+                        RegistryCommandTypes.APPLY_REGISTRY_COMMITS,
+                        list(() -> new RegistryCommit(
+                                random.nextLong(),
+                                random.nextInt(),
+                                list(() -> new RegistryStore.Change(text(), random.nextBoolean() ? text() : null)))),
+                        random.nextLong()),
                 new Sample<>(BrokerCommandTypes.SKIP_PRODUCER_IDS, random.nextLong(), random.nextLong()),
                 new Sample<>(
                         UserCommandTypes.IMPORT_SCRAM_CREDENTIALS,

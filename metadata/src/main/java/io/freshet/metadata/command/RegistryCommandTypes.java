@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.metadata.command;
+
+import io.freshet.metadata.RegistryCommit;
+import java.util.List;
+
+/** The commands of the schema registry: their numbers and encodings. */
+public final class RegistryCommandTypes {
+    public static final CommandType<List<RegistryCommit>, Long> APPLY_REGISTRY_COMMITS = CommandType.of(
+                    74,
+                    "applyRegistryCommits",
+                    Codec.<List<RegistryCommit>>of(
+                            (out, commits) -> out.writeList(commits, (to, commit) -> commit.write(to)),
+                            in -> in.readList(RegistryCommit::read)),
+                    Codec.of(CommandWriter::writeLong, CommandReader::readLong))
+            .repeatable();
+
+    public static final List<CommandType<?, ?>> ALL = List.of(APPLY_REGISTRY_COMMITS);
+
+    private RegistryCommandTypes() {}
+}
