@@ -8,7 +8,7 @@ import { behindAPath, inspect, launch, open } from "./browser.mjs";
 
 const [, , console_, pictures] = process.argv;
 
-/** What each screen must say. The group "billing" reads orders; prices has values of Avro; notes is a table, and pictures one that is paused; audit-log holds texts that look like markup and formulas. */
+/** What each screen must say. The group "billing" reads orders; prices has values of Avro, and its subject has two versions; notes is a table, and pictures one that is paused; audit-log holds texts that look like markup and formulas. */
 const SCREENS = [
   ["overview", /Active brokers/, /Traffic/, /was created with/],
   ["topics", /orders/, /Max time lag/],
@@ -19,6 +19,9 @@ const SCREENS = [
   ["groups", /billing/, /Time lag/],
   ["groups/billing", /Committed offset/, /--dry-run/],
   ["messages/prices", /"item":"tea"/],
+  ["schemas", /prices-value/],
+  ["schemas/prices-value", /Changes from version 1 to version 2/, /\+ +"name": "note"/, /<img src=x onerror=alert\(1\)>/, /BACKWARD/],
+  ["schemas/empty-value", /This subject has no schemas/],
   ["tables", /topics\.notes/, /pictures is paused/, /table\.errors=table/],
   ["tables/notes", /append/, /no records rejected/],
   ["storage", /Mean latency/, /Uploaded/],

@@ -208,6 +208,15 @@ class ConsoleST {
 
     @Test
     void everyScreenOpensInABrowser() throws Exception {
+        String note = ", {\\\"name\\\": \\\"note\\\", \\\"type\\\": \\\"string\\\", \\\"default\\\": \\\"" + ODD[0]
+                + "\\\"}]";
+        HttpVisitor producer =
+                HttpVisitor.as("", "", "localhost:" + fleet.node(2).httpPort());
+        for (String schema : List.of(SCHEMA, SCHEMA.replace("]", note))) {
+            assertThat(producer.send("POST", "/registry/subjects/prices-value/versions", schema)
+                            .body())
+                    .contains("\"id\"");
+        }
         assertThat(inBrowser("check.mjs", http(1), PICTURES)).contains("console passed");
     }
 
@@ -231,7 +240,7 @@ class ConsoleST {
                     new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
                 producer.send(new ProducerRecord<>("letters", "first"));
             }
-            String screens = "Topics,Messages,Groups,Tables";
+            String screens = "Topics,Messages,Groups,Schemas,Tables";
             assertThat(inBrowser(
                             "login.mjs",
                             "http://" + secured.http(),

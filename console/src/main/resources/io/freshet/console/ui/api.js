@@ -36,7 +36,7 @@ export async function ask(path, signal, method = "GET", body = undefined) {
   } catch {
     throw new Error(text.trim() || `The server returned HTTP ${response.status}`);
   }
-  if (!response.ok) throw new Error(answer.error || `The server returned HTTP ${response.status}`);
+  if (!response.ok) throw new Error(answer.error || answer.message || `The server returned HTTP ${response.status}`);
   return answer;
 }
 

@@ -13,6 +13,7 @@ import { Links } from "./screens/links.js";
 import { Login } from "./screens/login.js";
 import { Messages } from "./screens/messages.js";
 import { Overview } from "./screens/overview.js";
+import { Subject, Subjects } from "./screens/schemas.js";
 import { Storage } from "./screens/storage.js";
 import { Table, Tables } from "./screens/tables.js";
 import { Topic, Topics } from "./screens/topics.js";
@@ -23,6 +24,7 @@ const SCREENS = [
   ["topics", "Topics", Topics, Topic],
   ["messages", "Messages", Messages, Messages],
   ["groups", "Groups", Groups, Group],
+  ["schemas", "Schemas", Subjects, Subject],
   ["tables", "Tables", Tables, Table],
   ["storage", "Storage", Storage, undefined, true],
   ["cost", "Cost", Cost, undefined, true],

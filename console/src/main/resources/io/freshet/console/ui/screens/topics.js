@@ -82,7 +82,7 @@ export function Topic({ name }) {
     const configs = Object.entries(topic.configs);
     return html`
       ${topic.missing.length > 0 && html`<p class="notice bad">No data is available for ${plural(topic.missing.length, "partition")}: ${topic.missing.slice(0, 20).join(", ")}. The leader is not responding. See <a href=${to("overview")}>Overview</a>.</p>`}
-      <p><a class="button" href=${to("messages", name)}>View messages</a></p>
+      <p><a class="button" href=${to("messages", name)}>View messages</a> <a class="button" href=${to("schemas", `${name}-value`)}>View schemas</a></p>
       <${Facts} facts=${[
         ["Partitions", count(topic.partitions.length + topic.missing.length)],
         ["Offsets", count(sum("endOffset") - sum("startOffset"))],
