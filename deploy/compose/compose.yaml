@@ -2,6 +2,7 @@
 #   Clients on this machine:     localhost:9092,localhost:9093,localhost:9094
 #   Clients in other containers: broker-1:19092,broker-2:19092,broker-3:19092 on the network freshet_default
 #   Console:                     http://localhost:8080
+#   Schema registry:             http://localhost:8080/registry, or http://broker-1:8080/registry in other containers
 name: freshet
 
 x-settings: &settings

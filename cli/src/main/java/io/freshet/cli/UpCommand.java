@@ -270,6 +270,7 @@ final class UpCommand implements Callable<Integer> {
                             : " (same user; password in " + Path.of(login).resolveSibling(SecureDemo.PASSWORD) + ")"));
             out.println("  health, metrics " + url + "/readyz  " + url + "/metrics");
         });
+        server.registryUrl().ifPresent(url -> out.println("  schema registry " + url));
         out.println("  objects         " + server.storeDescription());
         out.println("  write-ahead log " + describeWal(config));
         out.println("  metadata        " + config.metadataDirectory() + " (cluster " + server.clusterId() + ", node "

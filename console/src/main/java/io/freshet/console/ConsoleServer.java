@@ -51,10 +51,9 @@ public final class ConsoleServer implements AutoCloseable {
      */
     public record Address(String host, int port, @Nullable WebTls tls) {}
 
-    private ConsoleServer(Address where, HealthSource health, WebRoutes routes) {
+    private ConsoleServer(String key, Address where, HealthSource health, WebRoutes routes) {
         this.routes = routes;
         new HealthPages(health).addTo(routes);
-        new UiFiles().addTo(routes);
         InetSocketAddress address = new InetSocketAddress(where.host, where.port);
         boolean isLoopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
         HttpConnection.Shared shared = new HttpConnection.Shared(
@@ -74,7 +73,7 @@ public final class ConsoleServer implements AutoCloseable {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     "Failed to bind the HTTP listener to " + where.host + ":" + where.port + " ("
-                            + bound.cause().getMessage() + "); free the port or change http.listener",
+                            + bound.cause().getMessage() + "); free the port or change " + key,
                     bound.cause());
         }
         // This bind may fail, as it does without IPv6.
@@ -92,7 +91,17 @@ public final class ConsoleServer implements AutoCloseable {
 
     /** Serves {@code routes}, to which it adds the probes and the console's files. */
     public static ConsoleServer start(Address address, HealthSource health, WebRoutes routes) {
-        return new ConsoleServer(address, health, routes);
+        new UiFiles().addTo(routes);
+        return new ConsoleServer("http.listener", address, health, routes);
+    }
+
+    /**
+     * Serves {@code routes} and the probes, without the console's files.
+     *
+     * @param key the configuration key of the address, for error messages
+     */
+    public static ConsoleServer startApi(String key, Address address, HealthSource health, WebRoutes routes) {
+        return new ConsoleServer(key, address, health, routes);
     }
 
     /** Where other parts of the server add pages, also while it runs. */

@@ -58,6 +58,7 @@ record Incoming(WebRequest request, Route route, long bodyBytes, boolean expects
                         method,
                         path.toString(),
                         url.rawPath(),
+                        url.rawQuery(),
                         match.variables(),
                         parameters,
                         headers,

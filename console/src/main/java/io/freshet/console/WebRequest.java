@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
+import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
 import java.security.Principal;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +15,7 @@ import java.util.Optional;
  * @param method in upper case
  * @param path decoded, for messages and logs; decisions use the route and its variables
  * @param rawPath as the client sent it, for protocols with their own encoding of variables
+ * @param rawQuery as the client sent it; empty if there is none
  * @param variables of the route's path template, decoded
  * @param parameters of the query, decoded; the first value of a repeated parameter
  * @param headers by lower-case name; the first value of a repeated header
@@ -23,6 +26,7 @@ public record WebRequest(
         String method,
         String path,
         String rawPath,
+        String rawQuery,
         Map<String, String> variables,
         Map<String, String> parameters,
         Map<String, String> headers,
@@ -38,17 +42,17 @@ public record WebRequest(
             Map<String, String> headers,
             byte[] body,
             Visitor visitor) {
-        this(method, path, path, variables, parameters, headers, body, visitor);
+        this(method, path, path, "", variables, parameters, headers, body, visitor);
     }
 
     /** The same request, authenticated as {@code user}. */
     public WebRequest from(Principal user) {
         Visitor authenticated = new Visitor(visitor.address(), visitor.tls(), user);
-        return new WebRequest(method, path, rawPath, variables, parameters, headers, body, authenticated);
+        return new WebRequest(method, path, rawPath, rawQuery, variables, parameters, headers, body, authenticated);
     }
 
     WebRequest withBody(byte[] bytes) {
-        return new WebRequest(method, path, rawPath, variables, parameters, headers, bytes, visitor);
+        return new WebRequest(method, path, rawPath, rawQuery, variables, parameters, headers, bytes, visitor);
     }
 
     /** @throws IllegalArgumentException if the route's template has no such variable */
@@ -60,9 +64,19 @@ public record WebRequest(
         return value;
     }
 
+    /** The decoded segments of the path. An encoded slash stays inside its segment. */
+    public List<String> segments() {
+        return RequestPath.parse(rawPath).segments();
+    }
+
     /** A query parameter. */
     public Optional<String> parameter(String name) {
         return Optional.ofNullable(parameters.get(name));
+    }
+
+    /** The query parameters with all their values. */
+    public Map<String, List<String>> allParameters() {
+        return new QueryStringDecoder(rawQuery, false).parameters();
     }
 
     /** A header; the name is case-insensitive. */

@@ -176,6 +176,7 @@ class ArchitectureTest {
                         "io.freshet.broker.server..",
                         "io.freshet.recovery..", // runs on the thread of a command
                         "io.freshet.broker.link..", // waits for the source cluster on its own threads
+                        "io.freshet.registry..", // serves requests on its own threads
                         "io.freshet.schema.client..", // called on the threads of tables and of schema lookups
                         "io.freshet.table..") // Iceberg blocks, so that module has threads of its own
                 .and()

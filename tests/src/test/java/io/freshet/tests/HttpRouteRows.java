@@ -68,6 +68,12 @@ final class HttpRouteRows {
             send("DELETE", TABLE, "", superUser(404)),
             send("POST", TABLE + "/metrics", "{}", authenticated(204)),
             send("POST", "/iceberg/v1/tables/rename", RENAME, superUser(404)),
+            get("/registry/*", permitted(404)).at("/registry/subjects/orders-value/versions"),
+            send("POST", "/registry/*", "{\"schema\": \"no schema\"}", superUser(422))
+                    .at("/registry/subjects/orders-value/versions"),
+            send("PUT", "/registry/*", "{\"compatibility\": \"no level\"}", superUser(422))
+                    .at("/registry/config"),
+            send("DELETE", "/registry/*", "", superUser(404)).at("/registry/subjects/orders-value"),
             new Row(
                     List.of("GET", "HEAD", "POST", "DELETE"),
                     "/iceberg/*",

@@ -43,6 +43,7 @@ final class ModuleGraph {
                 "recovery",
                         Set.of("common", "objectstore", "wal", "storage", "metadata", "broker", "server", "table")));
         allowed.put("schema", Set.of("common"));
+        allowed.put("registry", Set.of("common", "schema"));
         Set<String> upToBroker = union(BELOW_BROKER, List.of("broker"));
         FEATURES.forEach(feature -> allowed.put(feature, upToBroker));
         allowed.put("server", union(upToBroker, FEATURES));

@@ -16,7 +16,11 @@ final class PasswordServer {
     private PasswordServer() {}
 
     static SmallServer start(Path data) {
-        Map<String, String> values = new HashMap<>();
+        return start(data, Map.of());
+    }
+
+    static SmallServer start(Path data, Map<String, String> more) {
+        Map<String, String> values = new HashMap<>(more);
         values.put("listeners", "PLAINTEXT://127.0.0.1:0,LOGIN://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
         values.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
         values.put("listener.name.login.sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256");

@@ -64,6 +64,10 @@ final class SmallServer implements AutoCloseable {
         return server.httpAddress().orElseThrow();
     }
 
+    String registryUrl() {
+        return server.registryUrl().orElseThrow();
+    }
+
     List<Route> httpRoutes() {
         return server.httpRoutes();
     }

@@ -20,7 +20,7 @@ final class ConfigReference {
             - `log.retention.hours`, `log.retention.minutes` and `log.retention.ms`: `-1`, or any other negative number, retains records forever. `0` is
               rejected because it would delete every record immediately.
             - `connections.max.idle.ms`: `-1` never closes idle connections.
-            - `http.listener`: `*:8080` and `:8080` bind to all interfaces.
+            - `http.listener` and `registry.listener`: `*:8080` and `:8080` bind to all interfaces.
             - `storage.uri`: the path of a `file:` URI can be percent-encoded or literal. Objects of 1 MiB or more are read and written with direct I/O if
               the file system supports it. `file:///path?direct=false` uses the page cache instead, which needs more CPU but helps when the disk is slow and
               plenty of memory is free.

@@ -41,6 +41,8 @@ public final class FreshetKeys {
     public static final String METADATA_MIRROR = MirrorMode.CONFIG;
     public static final String HTTP_LISTENER = "http.listener";
     public static final String HTTP_LOGIN = "http.login";
+    public static final String REGISTRY_LISTENER = "registry.listener";
+    public static final String REGISTRY_ACCESS = "registry.access";
     public static final String SSL_KEYSTORE_KEY_LOCATION = "ssl.keystore.key.location";
     public static final String CONSOLE_SCHEMA_REGISTRY = "console.schema.registry";
     public static final String TABLE_WAREHOUSE_URI = "table.warehouse.uri";
@@ -210,6 +212,26 @@ public final class FreshetKeys {
                             + " enable TLS with the keystore in listener.name.http.ssl.keystore.location or, if"
                             + " that is not set, ssl.keystore.location. Port 0 selects a free port. If empty, the"
                             + " HTTP listener is disabled.")
+            .define(
+                    REGISTRY_LISTENER,
+                    STRING,
+                    "",
+                    MEDIUM,
+                    "An additional host:port, such as :8081, that serves only the schema registry, at its root, and"
+                            + " /livez and /readyz. It authenticates like the HTTP listener, and uses that listener's"
+                            + " TLS settings if either address starts with https://. Controller-only nodes ignore it."
+                            + " The registry is always served below /registry on http.listener.")
+            .define(
+                    REGISTRY_ACCESS,
+                    STRING,
+                    "auto",
+                    ConfigDef.ValidString.in("auto", "read", "write"),
+                    MEDIUM,
+                    "The access allowed to the schema registry over HTTP: read, write or auto. auto allows changes by"
+                            + " authenticated users, subject to their ACLs. It allows anonymous changes only if there"
+                            + " is no authorizer, and either the registry is served on loopback addresses only or"
+                            + " other hosts can use Kafka without authentication too. write also allows anonymous"
+                            + " changes in other cases, subject to the ACLs of User:ANONYMOUS.")
             .define(
                     SSL_KEYSTORE_KEY_LOCATION,
                     STRING,

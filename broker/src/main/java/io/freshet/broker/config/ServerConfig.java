@@ -54,6 +54,7 @@ public final class ServerConfig {
     private final QuorumSettings quorum;
     private final Map<String, String> values;
     private final String httpListener;
+    private final String registryListener;
     private final Optional<AuthorizerSettings> authorizer;
     private final Optional<ExternalCatalog> tableCatalog;
     private final List<String> notes;
@@ -81,7 +82,9 @@ public final class ServerConfig {
         checkListeners();
         this.wal = WalSettings.of(kafka);
         checkTakeover();
-        this.httpListener = httpListenerOf(kafka);
+        this.httpListener = httpAddress(FreshetKeys.HTTP_LISTENER);
+        this.registryListener = httpAddress(FreshetKeys.REGISTRY_LISTENER);
+        checkRegistryListener();
         this.authorizer = AuthorizerSettings.of(values);
         this.tableCatalog = CatalogKeys.of(kafka);
         authorizer.ifPresent(settings -> settings.checkNodes(quorum));
@@ -95,11 +98,22 @@ public final class ServerConfig {
         return known;
     }
 
-    private static String httpListenerOf(KafkaSettings kafka) {
-        String configured = HTTP_SCHEME
-                .matcher(kafka.getString(FreshetKeys.HTTP_LISTENER).trim())
-                .replaceFirst("");
-        return configured.isEmpty() ? "" : ListenerCheck.bindable(FreshetKeys.HTTP_LISTENER, configured);
+    private String httpAddress(String key) {
+        String configured = HTTP_SCHEME.matcher(kafka.getString(key).trim()).replaceFirst("");
+        return configured.isEmpty() ? "" : ListenerCheck.bindable(key, configured);
+    }
+
+    private void checkRegistryListener() {
+        if (isHttpSecured() && hasScheme(FreshetKeys.REGISTRY_LISTENER, "http://")) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "registry.listener starts with http://, but it must use TLS because http.listener does;"
+                            + " change it to https://");
+        }
+    }
+
+    private boolean hasScheme(String key, String scheme) {
+        return kafka.getString(key).trim().toLowerCase(Locale.ROOT).startsWith(scheme);
     }
 
     /** Checks and types {@code values}, in the form of a server.properties file. */
@@ -322,18 +336,47 @@ public final class ServerConfig {
 
     /** Whether the HTTP listener speaks TLS. */
     public boolean isHttpSecured() {
-        return kafka.getString(FreshetKeys.HTTP_LISTENER)
-                .trim()
-                .toLowerCase(Locale.ROOT)
-                .startsWith("https://");
+        return hasScheme(FreshetKeys.HTTP_LISTENER, "https://");
     }
 
     /** Whether no other machine reaches the HTTP listener, if it is on. */
     public boolean isHttpForThisMachine() {
-        String host = httpListener.substring(0, Math.max(0, httpListener.lastIndexOf(':')));
+        return isOffOrLoopback(httpListener);
+    }
+
+    /** {@code host:port} of the schema registry's own listener; empty if there is none. */
+    public String registryListener() {
+        return quorum.isBroker() ? registryListener : "";
+    }
+
+    /** Whether the schema registry has its own listener, and that uses TLS. */
+    public boolean isRegistrySecured() {
+        return !registryListener().isEmpty()
+                && (isHttpSecured() || hasScheme(FreshetKeys.REGISTRY_LISTENER, "https://"));
+    }
+
+    /** Whether no other machine reaches the schema registry's own listener, if there is one. */
+    public boolean isRegistryForThisMachine() {
+        return isOffOrLoopback(registryListener());
+    }
+
+    private static boolean isOffOrLoopback(String listener) {
+        return listener.isEmpty() || isLoopback(listener.substring(0, listener.lastIndexOf(':')));
+    }
+
+    /** Whether all client listeners are PLAINTEXT, and other machines reach one of them. */
+    public boolean isKafkaOpenToOthers() {
+        List<Endpoint> listeners = clientListeners();
+        return listeners.stream().allMatch(listener -> listener.securityProtocol() == SecurityProtocol.PLAINTEXT)
+                && listeners.stream().anyMatch(listener -> !isLoopback(listener.host()));
+    }
+
+    private static boolean isLoopback(@Nullable String host) {
+        if (host == null || host.isEmpty()) {
+            return false;
+        }
         InetSocketAddress address = new InetSocketAddress(host, 0);
-        return httpListener.isEmpty()
-                || (!address.isUnresolved() && address.getAddress().isLoopbackAddress());
+        return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
     }
 
     /** Listeners for clients: all but the controllers'. Hosts are as written (empty: all interfaces). */

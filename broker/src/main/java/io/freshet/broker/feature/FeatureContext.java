@@ -6,6 +6,7 @@ import io.freshet.broker.api.Rights;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.fetch.FetchRouter;
 import io.freshet.broker.http.HttpRoutes;
+import io.freshet.broker.http.RegistryRoutes;
 import io.freshet.broker.lag.GroupLags;
 import io.freshet.broker.partition.Partitions;
 import io.freshet.broker.partition.RecordPolicies;
@@ -78,9 +79,11 @@ public record FeatureContext(
      * Where a feature serves requests.
      *
      * @param rights the authorizer, for handlers of Kafka APIs
+     * @param registry the routes of the schema registry, on all listeners that have them
      * @param questions requests from other brokers
      */
-    public record Endpoints(ApiRouter kafka, Rights rights, HttpRoutes http, QuestionRouter questions) {}
+    public record Endpoints(
+            ApiRouter kafka, Rights rights, HttpRoutes http, RegistryRoutes registry, QuestionRouter questions) {}
 
     /**
      * How a feature reaches the other brokers.

@@ -3,6 +3,7 @@ package io.freshet.broker.http;
 
 import io.freshet.console.WebRequest;
 import java.util.Map;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** A parsed HTTP request together with its caller's permissions. */
 public final class HttpCall {
@@ -21,6 +22,17 @@ public final class HttpCall {
     /** @throws io.freshet.common.FreshetException UNAVAILABLE until the node has loaded its metadata */
     public Viewer viewer() {
         return gate.viewer(request);
+    }
+
+    /** The permissions for changes: a sender who has not authenticated has those of {@code User:ANONYMOUS}. */
+    public Viewer writer() {
+        Viewer viewer = viewer();
+        if (viewer.caller() != null) {
+            return viewer;
+        }
+        String name = request.method() + " " + request.path();
+        return new Viewer(
+                new HttpCaller(KafkaPrincipal.ANONYMOUS, request.visitor().address(), name), viewer.rights());
     }
 
     /** A variable of the route's path template. */

@@ -55,7 +55,9 @@ public final class HttpRoutes {
                                 request, IcebergErrors.formatOf(request).replyTo(request, HttpGate.stillStarting()))),
                 request -> CompletableFuture.completedFuture(ErrorFormat.JSON.reply(
                         404, "There is no endpoint " + request.path() + "; see docs/reference/http-api.md")));
-        router.convertErrorsWith(IcebergErrors::convert);
+        router.convertErrorsWith((request, response) -> RegistryRoutes.serves(request)
+                ? RegistryReplies.convert(request, response)
+                : IcebergErrors.convert(request, response));
         return new HttpRoutes(router, gate, Route.Options.DEFAULT, ErrorFormat.JSON);
     }
 

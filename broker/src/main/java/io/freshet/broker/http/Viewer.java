@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the sender of one HTTP request may see and do. Where nobody is asked for a login, everybody sees all but records that have ACLs, and
- * cannot produce; {@code table.catalog.access} decides about changes to tables.
+ * cannot produce; {@code table.catalog.access} decides about changes to tables, and {@code registry.access} about changes to schemas.
  *
  * @param caller null where nobody is asked for a login
  */

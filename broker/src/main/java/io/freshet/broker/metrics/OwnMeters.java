@@ -205,6 +205,9 @@ final class OwnMeters {
                         freshet_link_forward_errors_total | link | Batches that this broker failed to forward, or that the source rejected
                         freshet_link_held_requests_total | | Produce requests that waited on this broker during a switch, a return or a backlog of forwarded writes
                         """),
+                part("Schema registry", """
+                        freshet_registry_requests_seconds | outcome | Latency of authenticated HTTP requests to the schema registry, by outcome: `success`, `not_found`, `rejected` (other 4xx statuses) or `error` (5xx)
+                        """),
                 part("Tables", """
                         freshet_table_age_seconds | topic | Maximum time that new records may have been waiting to be published. Alert when it is several times `table.lag.ms`
                         freshet_table_append_to_visible_seconds | topic | Histogram, per commit, of the maximum time that a record may have waited since it was appended or since this broker took over the table

@@ -273,6 +273,19 @@ class ServerConfigTest {
     }
 
     @Test
+    void theRegistryListenerUsesTlsIfTheHttpListenerDoes() {
+        Map<String, String> values = minimal();
+        assertThat(ServerConfig.of(values).registryListener()).isEmpty();
+        values.put("registry.listener", ":8081");
+        assertThat(ServerConfig.of(values).registryListener()).isEqualTo("0.0.0.0:8081");
+        assertThat(ServerConfig.of(values).isRegistrySecured()).isFalse();
+        values.put("http.listener", "https://:8443");
+        assertThat(ServerConfig.of(values).isRegistrySecured()).isTrue();
+        values.put("registry.listener", "http://:8081");
+        assertThatThrownBy(() -> ServerConfig.of(values)).hasMessageContaining("must use TLS");
+    }
+
+    @Test
     void theSchemeOfTheHttpListenerSaysWhetherItSpeaksTls() {
         Map<String, String> values = minimal();
         values.put("http.listener", "https://:8443");

@@ -277,6 +277,9 @@ public final class Fleet {
                 Properties own = new Properties();
                 own.putAll(settingsOf(node));
                 own.putAll(settings);
+                if (node.id() != 1) {
+                    own.remove(FreshetKeys.REGISTRY_LISTENER); // only one node can bind that address
+                }
                 if (!zones.names().isEmpty()) {
                     own.put(ServerConfigs.BROKER_RACK_CONFIG, zones.of(node.id()));
                 }

@@ -3,6 +3,7 @@ package io.freshet.cli.fleet;
 
 import static io.freshet.cli.output.TextTable.left;
 
+import io.freshet.broker.http.RegistryRoutes;
 import io.freshet.cli.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** {@code freshet up --brokers N}: starts all nodes, says when one ends or comes back, and stops them at its own end. */
 public final class FleetRun {
@@ -89,6 +91,10 @@ public final class FleetRun {
     private void printWelcome() {
         out.println("Freshet is up with " + processes.size() + " brokers. Press Ctrl-C to stop all of them.");
         out.println("  Kafka clients   " + fleet.bootstrap());
+        out.println("  schema registry "
+                + fleet.nodes().stream()
+                        .map(node -> "http://" + node.http() + RegistryRoutes.PATH)
+                        .collect(Collectors.joining(",")));
         describe(processes).forEach(line -> out.println("  " + line));
         out.println();
         out.println("Try, in another terminal:");

@@ -3,6 +3,7 @@ package io.freshet.broker.server;
 
 import io.freshet.broker.authentication.NodeSecurity;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.http.RegistryRoutes;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
@@ -124,6 +125,16 @@ public final class BrokerServer implements NodeServer {
     /** {@link #httpAddress} as a URL. */
     public Optional<String> httpUrl() {
         return httpAddress().map(address -> (config.isHttpSecured() ? "https://" : "http://") + address);
+    }
+
+    /** The URL of the schema registry: its own listener if it has one, otherwise its path on the HTTP listener. */
+    public Optional<String> registryUrl() {
+        String listener = config.registryListener();
+        return wired.registryListener()
+                .map(own -> (config.isRegistrySecured() ? "https://" : "http://")
+                        + listener.substring(0, listener.lastIndexOf(':') + 1)
+                        + own.boundPort())
+                .or(() -> httpUrl().map(url -> url + RegistryRoutes.PATH));
     }
 
     public String storeDescription() {

@@ -81,6 +81,7 @@ final class BrokerWiring {
             ObjectStore store,
             KafkaServer network,
             Optional<ConsoleServer> console,
+            Optional<ConsoleServer> registryListener,
             String origin,
             long brokerEpoch,
             Membership membership,
@@ -182,6 +183,7 @@ final class BrokerWiring {
                 quorum.store,
                 network,
                 http.listener(),
+                http.registryListener(),
                 home.origin(),
                 registration.brokerEpoch,
                 registration.membership,
@@ -299,7 +301,8 @@ final class BrokerWiring {
                         kafka.recordPolicies(),
                         kafka::routeWrites,
                         kafka::routeFetches),
-                new FeatureContext.Endpoints(kafka.router(), quorum.wiring.rights(), http.routes(), questions),
+                new FeatureContext.Endpoints(
+                        kafka.router(), quorum.wiring.rights(), http.routes(), http.registryRoutes(), questions),
                 new PeerWiring(config, runtime, quorum.node).open(questions, opened),
                 new BuiltInRegistry());
     }

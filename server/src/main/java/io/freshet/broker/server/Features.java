@@ -5,6 +5,7 @@ import io.freshet.broker.cost.CostFeature;
 import io.freshet.broker.feature.Feature;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.link.LinkFeature;
+import io.freshet.broker.registry.RegistryFeature;
 import io.freshet.broker.table.TablesFeature;
 import io.freshet.broker.zones.ZonesFeature;
 import io.freshet.common.runtime.Waiting;
@@ -16,8 +17,8 @@ import java.util.function.Function;
 /** The features of a broker. No other class of the server refers to one. Used by the thread that starts and stops the server. */
 final class Features implements AutoCloseable {
     /** Started in this order, and closed in reverse. */
-    private static final List<Function<FeatureContext, Feature>> ALL =
-            List.of(CostFeature::start, LinkFeature::start, TablesFeature::start, ZonesFeature::start);
+    private static final List<Function<FeatureContext, Feature>> ALL = List.of(
+            CostFeature::start, RegistryFeature::start, LinkFeature::start, TablesFeature::start, ZonesFeature::start);
 
     private final List<Feature> started = new ArrayList<>();
     private final OpenedParts opened = new OpenedParts();

@@ -10,6 +10,7 @@ import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.http.HttpGate;
 import io.freshet.broker.http.HttpLogin;
 import io.freshet.broker.http.HttpRoutes;
+import io.freshet.broker.http.RegistryRoutes;
 import io.freshet.broker.metrics.MetricsPages;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The HTTP side of a node: its gate, its routes, its metrics, and the listener if {@code http.listener} is set. */
+/** The HTTP side of a node: its gate, its routes, its metrics, and the listeners of {@code http.listener} and {@code registry.listener}. */
 final class HttpWiring {
     private static final Logger LOG = LoggerFactory.getLogger(HttpWiring.class);
 
@@ -35,12 +36,14 @@ final class HttpWiring {
     private final MetricsPages metrics;
     private final HttpGate gate;
     private final HttpRoutes routes;
+    private final RegistryRoutes registryRoutes;
     private final Optional<ConsoleServer> listener;
+    private final Optional<ConsoleServer> registryListener;
     private final AtomicBoolean isComplete = new AtomicBoolean();
 
     private HttpWiring(ServerConfig config, Runtime runtime, HealthSource health, OpenedParts opened) {
         this.config = config;
-        HttpTls tls = config.isHttpSecured() ? HttpTls.open(runtime.security()) : null;
+        HttpTls tls = config.isHttpSecured() || config.isRegistrySecured() ? HttpTls.open(runtime.security()) : null;
         bindProcessMetrics(runtime.meters(), opened);
         this.metrics = opened.add("metrics endpoints", new MetricsPages(runtime.meters(), runtime.scheduler()));
         this.gate = opened.add(
@@ -51,11 +54,25 @@ final class HttpWiring {
                                 config.nodeId(), runtime.clock(), runtime.scheduler(), runtime.randomness(), tls)));
         this.routes = HttpRoutes.create(gate, isComplete::get);
         metrics.addTo(routes);
+        this.registryRoutes = new RegistryRoutes(config.quorum().isBroker());
+        registryRoutes.addTo(routes);
         this.listener = config.httpListener().isEmpty()
                 ? Optional.empty()
                 : Optional.of(opened.add(
                         "HTTP listener",
-                        ConsoleServer.start(address(config.httpListener(), tls), health, routes.router())));
+                        ConsoleServer.start(
+                                address(config.httpListener(), config.isHttpSecured() ? tls : null),
+                                health,
+                                routes.router())));
+        this.registryListener = config.registryListener().isEmpty()
+                ? Optional.empty()
+                : Optional.of(opened.add(
+                        "schema registry listener",
+                        ConsoleServer.startApi(
+                                FreshetKeys.REGISTRY_LISTENER,
+                                address(config.registryListener(), tls),
+                                health,
+                                registryRoutes.newRouter(gate))));
     }
 
     /** Serves the probes, the metrics and the console's files. Other paths get 503 until their routes are added. */
@@ -92,16 +109,26 @@ final class HttpWiring {
     /** Starts to authenticate and authorize requests. */
     void serve(HttpMechanisms mechanisms, Rights rights) {
         gate.serve(mechanisms, HttpTokenSettings.of(config.kafka()), rights);
-        if (!gate.asksForLogin() && !mechanisms.bearers().isEmpty() && listener.isPresent()) {
+        if (!gate.asksForLogin()
+                && !mechanisms.bearers().isEmpty()
+                && (listener.isPresent() || registryListener.isPresent())) {
             LOG.warn(
                     "The HTTP listener does not authenticate users; set http.login=required to require OAUTHBEARER tokens there too");
         }
         if (gate.asksForLogin() && !config.isHttpSecured() && !config.isHttpForThisMachine()) {
-            LOG.warn(
-                    "http.listener={} accepts passwords from other hosts without TLS; prefix the address with https://"
-                            + " (see docs/guides/http-security.md)",
-                    config.httpListener());
+            warnOfCleartext(FreshetKeys.HTTP_LISTENER, config.httpListener());
         }
+        if (gate.asksForLogin() && !config.isRegistrySecured() && !config.isRegistryForThisMachine()) {
+            warnOfCleartext(FreshetKeys.REGISTRY_LISTENER, config.registryListener());
+        }
+    }
+
+    private static void warnOfCleartext(String key, String address) {
+        LOG.warn(
+                "{}={} accepts passwords from other hosts without TLS; prefix the address with https://"
+                        + " (see docs/guides/http-security.md)",
+                key,
+                address);
     }
 
     /** All routes have been added: unknown paths now get 404. */
@@ -119,6 +146,14 @@ final class HttpWiring {
 
     HttpRoutes routes() {
         return routes;
+    }
+
+    RegistryRoutes registryRoutes() {
+        return registryRoutes;
+    }
+
+    Optional<ConsoleServer> registryListener() {
+        return registryListener;
     }
 
     Optional<ConsoleServer> listener() {

@@ -9,13 +9,9 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.table.CatalogPermissions;
 import io.freshet.common.table.TopicTable;
-import io.freshet.console.WebRequest;
-import io.freshet.protocol.Caller;
-import java.net.InetAddress;
 import java.util.Collection;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * The permissions of catalog operations, in terms of Kafka ACLs. Namespaces use the ACLs of the cluster. The table service decides which
@@ -31,7 +27,7 @@ record CatalogRights(TableTopics topics, Access access) {
 
     /** A change that needs {@code operation} on the cluster. */
     Permission onCluster(AclOperation operation) {
-        return toChange(call -> writer(call).requireCluster(operation));
+        return toChange(call -> call.writer().requireCluster(operation));
     }
 
     /** A change to a table, which the table service authorizes with {@link #of}. */
@@ -42,7 +38,7 @@ record CatalogRights(TableTopics topics, Access access) {
     Permission toDrop() {
         return toChange(call -> {
             if (Boolean.parseBoolean(call.parameters().get("purgeRequested"))) {
-                writer(call).requireCluster(AclOperation.ALTER);
+                call.writer().requireCluster(AclOperation.ALTER);
             }
         });
     }
@@ -61,29 +57,7 @@ record CatalogRights(TableTopics topics, Access access) {
     }
 
     CatalogPermissions of(HttpCall call) {
-        return new TablePermissions(topics.all(), call.viewer(), writer(call));
-    }
-
-    private static Viewer writer(HttpCall call) {
-        Viewer viewer = call.viewer();
-        WebRequest request = call.request();
-        return viewer.caller() != null
-                ? viewer
-                : new Viewer(
-                        new Anonymous(request.visitor().address(), request.method() + " " + request.path()),
-                        viewer.rights());
-    }
-
-    private record Anonymous(InetAddress clientAddress, String requestName) implements Caller {
-        @Override
-        public KafkaPrincipal principal() {
-            return KafkaPrincipal.ANONYMOUS;
-        }
-
-        @Override
-        public String listenerName() {
-            return "HTTP";
-        }
+        return new TablePermissions(topics.all(), call.viewer(), call.writer());
     }
 
     private record TablePermissions(Collection<TopicTable> topics, Viewer reader, Viewer writer)

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.http;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.registry.RegistryService;
+import io.freshet.console.WebReply;
+import io.freshet.console.WebRequest;
+import io.freshet.console.WebRoutes;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The routes of the schema registry. They exist before any listener accepts connections, so that a request of any size gets a retriable 503
+ * until the registry's feature has started. Thread-safe.
+ */
+public final class RegistryRoutes {
+    /** The registry's root on the HTTP listener. */
+    public static final String PATH = "/registry";
+
+    private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PUT", "DELETE");
+    private static final Set<String> PROBES = Set.of("/livez", "/readyz");
+
+    private volatile Handler handler;
+
+    /** Authorizes and serves a request that has passed authentication. Must not block. */
+    @FunctionalInterface
+    public interface Handler {
+        /** @param path the decoded segments below the registry's root */
+        CompletionStage<WebReply> handle(HttpCall call, List<String> path);
+    }
+
+    public RegistryRoutes(boolean isBroker) {
+        this.handler = (call, path) -> CompletableFuture.failedFuture(
+                isBroker
+                        ? HttpGate.stillStarting()
+                        : new FreshetException(
+                                ErrorKind.UNAVAILABLE,
+                                "This node is a controller and does not serve the schema registry; use the address of a broker"));
+    }
+
+    public void serveWith(Handler handler) {
+        this.handler = handler;
+    }
+
+    /** Adds the registry to the HTTP listener, below {@link #PATH}. */
+    public void addTo(HttpRoutes routes) {
+        add(routes, PATH + "/*", 1);
+    }
+
+    /** A router that serves the registry at its root. */
+    public WebRoutes newRouter(HttpGate gate) {
+        HttpRoutes routes = HttpRoutes.create(gate, () -> true);
+        add(routes, "/*", 0);
+        routes.router()
+                .convertErrorsWith((request, response) ->
+                        PROBES.contains(request.path()) ? response : RegistryReplies.convert(request, response));
+        return routes.router();
+    }
+
+    /** Whether a request to the HTTP listener is for the registry. */
+    static boolean serves(WebRequest request) {
+        return request.path().equals(PATH) || request.path().startsWith(PATH + "/");
+    }
+
+    private void add(HttpRoutes routes, String template, int rootSegments) {
+        routes.withBodyLimit(RegistryService.MAX_BODY_BYTES)
+                .withErrorFormat(RegistryReplies::error)
+                .add(
+                        METHODS,
+                        template,
+                        Permission.AUTHENTICATED,
+                        call -> handler.handle(call, path(call, rootSegments)));
+    }
+
+    /** Some clients append their paths to a URL that already ends with a slash. */
+    private static List<String> path(HttpCall call, int rootSegments) {
+        return call.request().segments().stream()
+                .skip(rootSegments)
+                .dropWhile(String::isEmpty)
+                .toList();
+    }
+}
