@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.registry.operation;
+
+import io.freshet.common.registry.RegistryCaller.Action;
+import io.freshet.registry.format.ParsedSchema;
+import io.freshet.registry.model.ApiError;
+import io.freshet.registry.model.Config;
+import io.freshet.registry.model.Contract;
+import io.freshet.registry.model.Definition;
+import io.freshet.registry.model.ErrorCode;
+import io.freshet.registry.model.Fingerprints;
+import io.freshet.registry.model.Guids;
+import io.freshet.registry.model.SchemaType;
+import io.freshet.registry.model.Subject;
+import io.freshet.registry.model.Version;
+import io.freshet.registry.state.State;
+import io.freshet.schema.RegisteredSchema.Reference;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A valid schema of a request, in the form in which it would be stored.
+ *
+ * @param references direct and indirect ones
+ * @param targets of the direct references
+ */
+record Candidate(
+        Definition definition,
+        ParsedSchema parsed,
+        Fingerprints fingerprints,
+        List<Reference> references,
+        List<Version> targets) {
+
+    /** Which text is stored. */
+    enum Form {
+        AS_GIVEN,
+        CANONICAL,
+        NORMALIZED;
+
+        static Form of(boolean normalizes) {
+            return normalizes ? NORMALIZED : CANONICAL;
+        }
+    }
+
+    private record Analysis(ParsedSchema parsed, String text, String identity, String normalized) {}
+
+    /** The caller must be allowed to read every target of a reference. */
+    static Candidate of(Attempt attempt, String context, Definition given, Form form) {
+        if (given.text().isBlank()) {
+            throw ApiError.invalidSchema("the field 'schema' is empty");
+        }
+        given.requireWithinLimits();
+        given.references().forEach(reference -> attempt.require(Action.READ, reference.target(context)));
+        References references = new References(attempt.state(), context, given);
+        List<String> exact = references.describe(Fingerprints::text);
+        String key = digest(given.type(), given.text(), exact);
+        Checks checks = attempt.checks();
+        Analysis analysis = checks.once(
+                List.of("analysis", key, form),
+                () -> checks.timed(() -> analyze(checks.parsers().parse(key, given, references.texts()), given, form)));
+        Definition stored = new Definition(given.type(), analysis.text(), references.direct(), given.contract());
+        Fingerprints fingerprints = new Fingerprints(
+                digest(given.type(), analysis.text(), exact),
+                digest(given.type(), analysis.identity(), references.describe(Fingerprints::identity)),
+                digest(
+                        given.type(),
+                        analysis.normalized(),
+                        references.describe(Fingerprints::normalized).stream().sorted().toList()),
+                Fingerprints.digest(given.contract()));
+        return new Candidate(stored, analysis.parsed(), fingerprints, references.texts(), references.targets());
+    }
+
+    private static Analysis analyze(ParsedSchema schema, Definition given, Form form) {
+        ParsedSchema normalized = schema.normalized();
+        ParsedSchema chosen = form == Form.NORMALIZED ? normalized : schema;
+        return new Analysis(chosen, form == Form.AS_GIVEN ? given.text() : chosen.text(), chosen.identity(), normalized.identity());
+    }
+
+    private static String digest(SchemaType type, String text, List<String> references) {
+        return Fingerprints.digest(Stream.concat(Stream.of(type.name(), text), references.stream()).toList());
+    }
+
+    Candidate withContract(Contract contract) {
+        return new Candidate(definition.withContract(contract), parsed, fingerprints.withContract(contract), references, targets);
+    }
+
+    /** With the contract that a new version gets: absent parts come from the latest version, and the configuration adds to it. */
+    Candidate completed(State state, Subject subject, Config config) {
+        Contract previous = state.versions()
+                .find(subject, Version.LATEST, false)
+                .map(latest -> state.schemas().definition(latest.id()).contract())
+                .orElse(Contract.NONE);
+        return withContract(config.complete(definition.contract().inheriting(previous)));
+    }
+
+    /** A GUID that has no other meaning. */
+    String guid(State state) {
+        return Stream.of(Guids.of(definition), Guids.alternative(fingerprints))
+                .filter(guid -> state.schemas().isGuidAvailable(guid, fingerprints))
+                .findFirst()
+                .orElseThrow(() -> ErrorCode.NOT_PERMITTED.because(
+                        "An import has assigned the GUID of this schema to another one. Change its text or its metadata"));
+    }
+}
