@@ -365,7 +365,7 @@ public final class ServerConfig {
     }
 
     /** Whether all client listeners are PLAINTEXT, and other machines reach one of them. */
-    public boolean isKafkaOpenToOthers() {
+    boolean isKafkaOpenToOthers() {
         List<Endpoint> listeners = clientListeners();
         return listeners.stream().allMatch(listener -> listener.securityProtocol() == SecurityProtocol.PLAINTEXT)
                 && listeners.stream().anyMatch(listener -> !isLoopback(listener.host()));

@@ -64,6 +64,7 @@ public final class ClusterPages {
      * @param bootstrap where Kafka clients find this node
      * @param isSecured whether there is an authorizer
      * @param isCatalogOpen whether the Iceberg catalog accepts changes where the listener does not authenticate
+     * @param isRegistryOpen the same for the schema registry
      * @param sessionMs after which a silent broker counts as dead
      */
     public record Sources(
@@ -77,6 +78,7 @@ public final class ClusterPages {
             String bootstrap,
             boolean isSecured,
             boolean isCatalogOpen,
+            boolean isRegistryOpen,
             BooleanSupplier isZoneRouting,
             Supplier<Optional<String>> failoverWarning,
             long sessionMs,
@@ -91,7 +93,8 @@ public final class ClusterPages {
                 sources.nodeId,
                 sources.bootstrap,
                 sources.isSecured,
-                sources.isCatalogOpen);
+                sources.isCatalogOpen,
+                sources.isRegistryOpen);
         this.executor = executor;
         this.overview = new OverviewPages(
                 view, quorum, sources.node.events(), about, sources.isZoneRouting, sources.failoverWarning);

@@ -35,8 +35,15 @@ record OverviewPages(
      * @param bootstrap where Kafka clients find it
      * @param isSecured whether there is an authorizer
      * @param isCatalogOpen whether the Iceberg catalog accepts changes where the listener does not authenticate
+     * @param isRegistryOpen the same for the schema registry
      */
-    record About(String clusterId, int nodeId, String bootstrap, boolean isSecured, boolean isCatalogOpen) {}
+    record About(
+            String clusterId,
+            int nodeId,
+            String bootstrap,
+            boolean isSecured,
+            boolean isCatalogOpen,
+            boolean isRegistryOpen) {}
 
     /**
      * The cluster.

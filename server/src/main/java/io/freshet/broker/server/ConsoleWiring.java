@@ -4,6 +4,7 @@ package io.freshet.broker.server;
 import io.freshet.broker.api.Rights;
 import io.freshet.broker.config.AllowedRegistries;
 import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.RegistryAccess;
 import io.freshet.broker.config.TableKeys;
 import io.freshet.broker.console.ClusterPages;
 import io.freshet.broker.console.NodeAnswers;
@@ -70,6 +71,7 @@ record ConsoleWiring(
                                 bootstrap,
                                 quorum.rights() != Rights.ALL,
                                 isCatalogOpen(),
+                                RegistryAccess.of(context.config()).allows(false),
                                 this::isZoneRouting,
                                 new FailoverWarning(context.config(), context.metadata())::text,
                                 context.config().kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG),

@@ -28,7 +28,8 @@ function Problems({ problems, isPartial }) {
 /** What anyone can do where the listener does not authenticate. */
 function OpenAccess({ about }) {
   return html`<p class="quiet">Authentication is disabled. Anyone who can reach this address can see ${about.isSecured ? "everything except records" : "all data"}, but cannot produce records or change topics.
-    ${" "}${about.isCatalogOpen ? html`<strong>They can create, change and drop tables through the Iceberg catalog at /iceberg.</strong> Set table.catalog.access=read to prevent that.` : "The Iceberg catalog is read-only."}</p>`;
+    ${" "}${about.isCatalogOpen ? html`<strong>They can create, change and drop tables through the Iceberg catalog at /iceberg.</strong> Set table.catalog.access=read to prevent that.` : "The Iceberg catalog is read-only."}
+    ${" "}${about.isRegistryOpen ? html`<strong>They can register and delete schemas at /registry.</strong> Set registry.access=read to prevent that.` : "The schema registry is read-only."}</p>`;
 }
 
 function ZoneRouting({ cluster }) {

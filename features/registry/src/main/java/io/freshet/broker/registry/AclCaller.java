@@ -2,6 +2,7 @@
 package io.freshet.broker.registry;
 
 import io.freshet.broker.api.Audit;
+import io.freshet.broker.config.RegistryAccess;
 import io.freshet.broker.http.Viewer;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -17,7 +18,7 @@ import org.apache.kafka.common.resource.ResourceType;
 final class AclCaller implements RegistryCaller {
     private final Viewer reader;
     private final Viewer writer;
-    private final WriteAccess access;
+    private final RegistryAccess access;
 
     /** Each entry costs a scan of all ACLs, and a list asks for it once per subject. */
     private final Map<AclOperation, Boolean> onSomeTopic = new ConcurrentHashMap<>();
@@ -26,7 +27,7 @@ final class AclCaller implements RegistryCaller {
      * @param reader may read everything if the listener does not authenticate
      * @param writer the same user, or {@code User:ANONYMOUS}
      */
-    AclCaller(Viewer reader, Viewer writer, WriteAccess access) {
+    AclCaller(Viewer reader, Viewer writer, RegistryAccess access) {
         this.reader = reader;
         this.writer = writer;
         this.access = access;

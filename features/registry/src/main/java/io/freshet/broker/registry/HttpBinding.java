@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.registry;
 
+import io.freshet.broker.config.RegistryAccess;
 import io.freshet.broker.feature.BuiltInRegistry;
 import io.freshet.broker.http.HttpCall;
 import io.freshet.broker.http.RegistryRoutes;
@@ -19,14 +20,14 @@ import java.util.concurrent.TimeUnit;
 /** Passes HTTP requests to the registry, with the permissions of their senders, and times them. Thread-safe. */
 final class HttpBinding implements RegistryRoutes.Handler {
     private final BuiltInRegistry service;
-    private final WriteAccess access;
+    private final RegistryAccess access;
     private final Clock clock;
     private final Timer succeeded;
     private final Timer notFound;
     private final Timer rejected;
     private final Timer failed;
 
-    HttpBinding(BuiltInRegistry service, WriteAccess access, Clock clock, MeterRegistry meters) {
+    HttpBinding(BuiltInRegistry service, RegistryAccess access, Clock clock, MeterRegistry meters) {
         this.service = service;
         this.access = access;
         this.clock = clock;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.registry;
 
+import io.freshet.broker.config.RegistryAccess;
 import io.freshet.broker.feature.Feature;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.registry.store.BucketBackedStore;
@@ -23,7 +24,7 @@ public final class RegistryFeature implements Feature {
                 .registry()
                 .serveWith(new HttpBinding(
                         context.registry(),
-                        WriteAccess.of(context.config()),
+                        RegistryAccess.of(context.config()),
                         context.services().clock(),
                         context.services().meters()));
         return new RegistryFeature(registry);

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.broker.registry;
+package io.freshet.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.broker.config.ServerConfig;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class WriteAccessTest {
+class RegistryAccessTest {
     @ParameterizedTest
     @CsvSource({
         "auto, PLAINTEXT://127.0.0.1:9092, 127.0.0.1:8080, '', false, ANYONE",
@@ -22,7 +21,7 @@ class WriteAccessTest {
         "read, PLAINTEXT://127.0.0.1:9092, 127.0.0.1:8080, '', false, NOBODY"
     })
     void anonymousClientsGainNoPermissionsThroughTheRegistry(
-            String access, String kafka, String http, String registry, boolean hasAuthorizer, WriteAccess expected) {
+            String access, String kafka, String http, String registry, boolean hasAuthorizer, RegistryAccess expected) {
         Map<String, String> values = new HashMap<>(Map.of(
                 "process.roles", "broker,controller",
                 "node.id", "1",
@@ -38,6 +37,6 @@ class WriteAccessTest {
             values.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
             values.put("super.users", "User:ANONYMOUS");
         }
-        assertThat(WriteAccess.of(ServerConfig.of(values))).isEqualTo(expected);
+        assertThat(RegistryAccess.of(ServerConfig.of(values))).isEqualTo(expected);
     }
 }

@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.broker.registry;
-
-import io.freshet.broker.config.FreshetKeys;
-import io.freshet.broker.config.ServerConfig;
+package io.freshet.broker.config;
 
 /** Which HTTP clients may change the registry, before their ACLs are checked; see {@code registry.access}. */
-enum WriteAccess {
+public enum RegistryAccess {
     NOBODY,
     AUTHENTICATED,
     ANYONE;
 
-    static WriteAccess of(ServerConfig config) {
+    public static RegistryAccess of(ServerConfig config) {
         return switch (config.kafka().getString(FreshetKeys.REGISTRY_ACCESS)) {
             case "write" -> ANYONE;
             case "auto" -> trustsAnonymousClients(config) ? ANYONE : AUTHENTICATED;
@@ -24,12 +21,12 @@ enum WriteAccess {
         return config.authorizer().isEmpty() && (isLocal || config.isKafkaOpenToOthers());
     }
 
-    boolean allows(boolean isAuthenticated) {
+    public boolean allows(boolean isAuthenticated) {
         return this == ANYONE || (this == AUTHENTICATED && isAuthenticated);
     }
 
     /** Why {@link #allows} is false. */
-    String denial() {
+    public String denial() {
         return this == NOBODY
                 ? "The schema registry is read-only on this broker because of registry.access=read"
                 : "Changing the schema registry requires an authenticated user, but the HTTP listener does not"
