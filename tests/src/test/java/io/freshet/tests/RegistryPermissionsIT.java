@@ -35,7 +35,8 @@ class RegistryPermissionsIT {
 
     @Test
     void producersRegisterAndConsumersRead() throws Exception {
-        try (SmallServer server = PasswordServer.start(directory, Map.of("registry.listener", "127.0.0.1:0"));
+        try (SmallServer server =
+                        PasswordServer.start(directory.resolve("data"), Map.of("registry.listener", "127.0.0.1:0"));
                 Admin admin = Admin.create(Map.of("bootstrap.servers", PasswordServer.plainAddress(server)))) {
             admin.createAcls(List.of(onOrders("alice", AclOperation.WRITE), onOrders("eve", AclOperation.READ)))
                     .all()
@@ -75,7 +76,7 @@ class RegistryPermissionsIT {
 
     @Test
     void anAuthorizerWithoutHttpAuthenticationRulesOutChanges() throws Exception {
-        try (SmallServer server = PasswordServer.start(directory, Map.of("http.login", "none"))) {
+        try (SmallServer server = PasswordServer.start(directory.resolve("data"), Map.of("http.login", "none"))) {
             HttpVisitor anonymous = HttpVisitor.as("", "", server.http() + "/registry");
 
             HttpResponse<String> denied = anonymous.send("POST", "/subjects/orders-value/versions", STRING);
