@@ -3,6 +3,7 @@ package io.freshet.metadata;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.stream.ObjectKeys;
 import io.freshet.metadata.command.CommandReader;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -11,14 +12,14 @@ import java.util.zip.CRC32C;
 
 /** The keys and the format of the schema registry's log in the bucket: magic (8), version (4), one commit, CRC32C of all that (4). */
 public final class RegistryObjects {
-    public static final String PREFIX = "registry/log/";
+    public static final String PREFIX = ObjectKeys.REGISTRY_PREFIX + "log/";
 
     /** No valid object is larger. */
-    public static final int MAX_BYTES = 8 << 20;
+    private static final int MAX_BYTES = 8 << 20;
 
     /** What an operator does about a missing or corrupt object. */
     public static final String REMEDY =
-            "restore the object from a backup or an earlier version of the bucket, see docs/design/schema-registry.md";
+            "restore the object from a backup or an earlier version of the bucket (docs/operations/restore.md)";
 
     private static final Pattern KEY = Pattern.compile(PREFIX + "[0-7][0-9a-f]{15}");
     private static final long MAGIC = 0x4652_5348_5452_4547L; // FRSHTREG
@@ -43,16 +44,16 @@ public final class RegistryObjects {
         return out.putInt(crc(out.slice(0, out.position()))).flip();
     }
 
-    /** A buffer for the object of {@code revision}. Throws CORRUPT if no valid object has that size. */
-    public static ByteBuffer allocate(long revision, long sizeBytes) {
+    /** Throws CORRUPT if no valid object has that size. */
+    public static int checkedSize(long revision, long sizeBytes) {
         if (sizeBytes < HEADER_BYTES + Integer.BYTES || sizeBytes > MAX_BYTES) {
             throw corrupt(revision, "has an impossible size of " + sizeBytes + " bytes");
         }
-        return ByteBuffer.allocate((int) sizeBytes);
+        return (int) sizeBytes;
     }
 
     /**
-     * @param bytes a filled buffer from {@link #allocate}
+     * @param bytes the whole object, whose size has passed {@link #checkedSize}
      * @throws FreshetException CORRUPT if it is not the object of {@code revision}; INVALID if it has a newer format
      */
     public static RegistryCommit decode(long revision, ByteBuffer bytes) {

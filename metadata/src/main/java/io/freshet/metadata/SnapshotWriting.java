@@ -4,19 +4,17 @@ package io.freshet.metadata;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.log.MetadataLog;
+import io.freshet.metadata.log.SnapshotBatches;
 import io.freshet.metadata.state.ClusterState.FrozenState;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.image.writer.RaftSnapshotWriter;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.snapshot.SnapshotWriter;
 
 /** Writes one frozen state as a snapshot. On the snapshot thread. */
 final class SnapshotWriting {
-    private static final int RECORDS_PER_BATCH = 64;
-
     /** Raft reads no file of 2 GiB or more: a voter that had nothing else could not start. */
     private static final long MAX_BYTES = Integer.MAX_VALUE - (64L << 20);
 
@@ -34,10 +32,11 @@ final class SnapshotWriting {
             return false;
         }
         try (SnapshotWriter<ApiMessageAndVersion> out = writer.get()) {
-            RaftSnapshotWriter records = new RaftSnapshotWriter(out, RECORDS_PER_BATCH);
-            SnapshotRecords.forEach(state, new Limit(MAX_BYTES, records::write));
+            SnapshotBatches batches = new SnapshotBatches(out::append);
+            SnapshotRecords.forEach(state, new Limit(MAX_BYTES, batches));
+            batches.flush();
             state.syncTables(); // before the snapshot lets the log forget what led to it
-            records.close(true);
+            out.freeze();
         }
         return true;
     }

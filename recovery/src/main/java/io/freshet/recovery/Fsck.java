@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Verifies a running node's storage in four passes: the objects that manifests name, the manifests against those objects, the slots
- * of S3 WALs, and the bucket against the quorum. The node goes on meanwhile, so whatever looks wrong is asked about a second time before it counts.
+ * Verifies a running node's storage in five passes: the objects that manifests name, the manifests against those objects, the slots
+ * of S3 WALs, the schema registry's log, and the bucket against the quorum. The node goes on meanwhile, so whatever looks wrong is asked about a second time before it counts.
  * Memory is bounded: pages, and digests of objects up to a budget. Used by one thread, which has reads done by others.
  */
 public final class Fsck {
@@ -107,6 +107,7 @@ public final class Fsck {
         node.forEachStream(this::checkStream);
         listener.progress("fsck: " + streams + " manifests verified; checking the S3 WALs and the bucket");
         wals.run();
+        RegistryFsck.run(store, reads, overview.registryRevision(), findings, listener);
         store.forEachPage(ObjectKeys.DATA_PREFIX, this::checkListed);
         return new Report(
                 overview.clusterId(),

@@ -162,6 +162,7 @@ public final class Rebuild {
         WalContent wals = new WalContent(store, reads, options.node().nodeId(), findings);
         wals.read();
         wals.checkAgainst(logs);
+        RegistryFsck.run(store, reads, 0, findings, listener);
         FoundTables tables = tables();
         RebuiltTopics topics = new RebuiltTopics(
                 names, new TopicSettings(options.node().settings()), groups(names, byObject, wals), tables, listener);

@@ -19,9 +19,12 @@ public final class ObjectKeys {
     /** The short-lived objects that carry produce requests between zones are under this prefix. */
     public static final String RELAY_PREFIX = "relay/";
 
+    /** The log of the schema registry is under this prefix. Nothing sweeps it. */
+    public static final String REGISTRY_PREFIX = "registry/";
+
     /** Every top-level prefix of the storage engine. Tables cannot access these, so a new prefix must be added here. */
-    public static final List<String> RESERVED_PREFIXES =
-            List.of(DATA_PREFIX, WAL_PREFIX, CHECKPOINT_PREFIX, RELAY_PREFIX, "meta/", "sweep/", "probe/");
+    public static final List<String> RESERVED_PREFIXES = List.of(
+            DATA_PREFIX, WAL_PREFIX, CHECKPOINT_PREFIX, RELAY_PREFIX, REGISTRY_PREFIX, "meta/", "sweep/", "probe/");
 
     private ObjectKeys() {}
 

@@ -23,8 +23,6 @@ import org.apache.kafka.snapshot.Snapshots;
 
 /** A snapshot of the Raft log written while nobody has the log open. Used by one thread. */
 public final class SnapshotFile implements AutoCloseable {
-    private static final int RECORDS_PER_BATCH = 64;
-
     private final RecordsSnapshotWriter<ApiMessageAndVersion> writer;
 
     private SnapshotFile(RecordsSnapshotWriter<ApiMessageAndVersion> writer) {
@@ -59,9 +57,9 @@ public final class SnapshotFile implements AutoCloseable {
 
     /** Adds records; later ones win over earlier ones, as in the log. */
     public void append(List<ApiMessageAndVersion> records) {
-        for (int from = 0; from < records.size(); from += RECORDS_PER_BATCH) {
-            writer.append(records.subList(from, Math.min(records.size(), from + RECORDS_PER_BATCH)));
-        }
+        SnapshotBatches batches = new SnapshotBatches(writer::append);
+        records.forEach(batches);
+        batches.flush();
     }
 
     /** Makes the snapshot durable and valid. */

@@ -3,6 +3,7 @@ package io.freshet.metadata.mirror;
 
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.SnapshotRecords;
+import io.freshet.metadata.log.SnapshotBatches;
 import io.freshet.metadata.mirror.MirrorObject.Header;
 import io.freshet.metadata.mirror.MirrorObject.Kind;
 import io.freshet.metadata.state.ClusterState.FrozenState;
@@ -19,15 +20,12 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
  * snapshot thread, and blocks it for every part but the last.
  */
 final class SnapshotUpload {
-    private static final int RECORDS_PER_RUN = 64;
-
     private final MirrorStore store;
     private final FrozenState state;
     private final MetadataProvenance end;
     private final Uuid writer;
     private final String key;
     private final long maxPartBytes;
-    private final List<ApiMessageAndVersion> run = new ArrayList<>();
     private List<ByteBuffer> runs = new ArrayList<>();
     private long partBytes;
     private long totalBytes;
@@ -46,29 +44,23 @@ final class SnapshotUpload {
 
     /** Completes with the size of the snapshot. A key that exists holds the same bytes, from an earlier attempt of this process. */
     CompletableFuture<Long> run() {
+        SnapshotBatches batches = new SnapshotBatches(this::addRun);
         SnapshotRecords.forEach(state, entry -> {
-            run.add(entry);
-            if (run.size() == RECORDS_PER_RUN) {
-                endRun();
-            }
+            batches.accept(entry);
             if (partBytes >= maxPartBytes) {
                 endPart();
             }
         });
-        endRun();
+        batches.flush();
         Kind kind = parts == 0 ? Kind.SNAPSHOT : Kind.SNAPSHOT_END;
         long sizeBytes = totalBytes;
         return store.create(key, encode(kind, parts)).thenApply(isCreated -> sizeBytes);
     }
 
-    private void endRun() {
-        if (run.isEmpty()) {
-            return;
-        }
+    private void addRun(List<ApiMessageAndVersion> run) {
         long last = end.lastContainedOffset();
         ByteBuffer encoded =
                 new MirrorRecords(last, last, end.lastContainedEpoch(), end.lastContainedLogTimeMs(), run).encode();
-        run.clear();
         runs.add(encoded);
         partBytes += encoded.remaining();
         totalBytes += encoded.remaining();

@@ -90,6 +90,7 @@ class CommandCodecTest {
                         "71 swapLinkEntries",
                         "72 skipProducerIds",
                         "73 importScramCredentials",
+                        "74 applyRegistryCommits",
                         "80 barrier",
                         "81 awaitMirror",
                         "90 updateFeatures",

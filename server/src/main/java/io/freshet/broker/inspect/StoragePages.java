@@ -15,9 +15,16 @@ public final class StoragePages {
      * @param storageUri the object store as configured; it never holds credentials
      * @param orphanGraceMs unknown objects younger than this may be on their way into a manifest
      * @param nowMs the node's wall clock
+     * @param registryRevision the revision of the schema registry, up to which its log must be in the store
      */
     public record Overview(
-            String clusterId, int nodeId, String storageUri, long orphanGraceMs, long deleteGraceMs, long nowMs) {}
+            String clusterId,
+            int nodeId,
+            String storageUri,
+            long orphanGraceMs,
+            long deleteGraceMs,
+            long nowMs,
+            long registryRevision) {}
 
     /** {@code /api/storage/topics/NAME}. */
     public record Topic(String name, String topicId, List<Partition> partitions) {}

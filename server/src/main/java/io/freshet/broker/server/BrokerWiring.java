@@ -38,6 +38,7 @@ import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.MetadataNodes;
 import io.freshet.metadata.QuorumNode;
+import io.freshet.metadata.RegistryView;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.mirror.MirrorSettings;
 import io.freshet.objectstore.ObjectStore;
@@ -316,20 +317,23 @@ final class BrokerWiring {
                                 new QuorumReads(node),
                                 context.topics().partitions()::log,
                                 wal::acknowledgedEndSlot),
-                        this::storageOverview,
+                        () -> storageOverview(node),
                         thread)
                 .addTo(context.endpoints().http());
         new BalanceQueries(node, bootstrap).addTo(context.endpoints().http());
     }
 
-    private StoragePages.Overview storageOverview() {
-        return new StoragePages.Overview(
-                MetadataFormat.clusterId(config.metadataDirectory()),
-                config.nodeId(),
-                config.storageUri(),
-                config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS),
-                config.kafka().getLong(FreshetKeys.STORAGE_DELETE_GRACE_MS),
-                runtime.clock().wallMs());
+    private StoragePages.Overview storageOverview(QuorumNode node) {
+        try (RegistryView registry = node.registry()) {
+            return new StoragePages.Overview(
+                    MetadataFormat.clusterId(config.metadataDirectory()),
+                    config.nodeId(),
+                    config.storageUri(),
+                    config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS),
+                    config.kafka().getLong(FreshetKeys.STORAGE_DELETE_GRACE_MS),
+                    runtime.clock().wallMs(),
+                    registry.revision());
+        }
     }
 
     private KafkaServer acceptClients(Quorum quorum, Registration registration, KafkaWiring kafka, HttpWiring http) {

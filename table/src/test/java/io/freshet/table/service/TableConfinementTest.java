@@ -261,7 +261,8 @@ class TableConfinementTest {
     void noFileAccessReachesTheStorageEngine() throws IOException {
         try (ClientFiles client = new ClientFiles()) {
             client.initialize(Map.of(ClientFiles.STORE_URI, catalog.address));
-            for (String key : List.of("data/0000/1", "wal/1/2/3", "meta/owner", "sweep/1/data", "checkpoints/1-2")) {
+            for (String key : List.of(
+                    "data/0000/1", "wal/1/2/3", "meta/owner", "sweep/1/data", "checkpoints/1-2", "registry/log/1")) {
                 String location = catalog.address + "/" + key;
                 Path file = catalog.oldFile(location);
                 for (SupportsPrefixOperations files : List.of(catalog.files, client)) {

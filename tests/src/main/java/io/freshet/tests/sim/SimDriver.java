@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** One process's way to the store: requests take time, get lost, arrive late or twice, and answers may be damaged. */
-final class SimDriver implements StoreDriver {
+public final class SimDriver implements StoreDriver {
     private static final String REQUEST = "store request";
     private static final String ANSWER = "store answer";
 
@@ -35,7 +35,7 @@ final class SimDriver implements StoreDriver {
     private final Set<String> spoiled = new HashSet<>();
 
     /** @param store what the process is given for the store; {@link World#store}, unless its operator is mistaken */
-    SimDriver(World world, SimStore store, SimProcess process) {
+    public SimDriver(World world, SimStore store, SimProcess process) {
         this.world = world;
         this.store = store;
         this.process = process;

@@ -3,6 +3,7 @@ package io.freshet.tests.sim;
 
 import io.freshet.tests.sim.quorum.QuorumSabotage;
 import io.freshet.tests.sim.quorum.QuorumSimulation;
+import io.freshet.tests.sim.registry.RegistrySimulation;
 import io.freshet.tests.sim.whole.MistakeKind;
 import io.freshet.tests.sim.whole.WholeSimulation;
 import java.io.IOException;
@@ -32,7 +33,7 @@ public final class SimMain {
         Options options = Options.parse(arguments);
         if (options == null) {
             System.err.println("Usage: freshet-sim [--seeds N] [--minutes M] [--threads T] [--first S]"
-                    + " [--kind storage|quorum|whole|operator|zones|all]"
+                    + " [--kind storage|quorum|whole|operator|zones|registry|all]"
                     + " [--mistake M] | --seed S [--kind ...] [--quiet]\nMistakes: "
                     + List.of(MistakeKind.values()));
             System.exit(2);
@@ -48,7 +49,8 @@ public final class SimMain {
         QUORUM,
         WHOLE,
         OPERATOR,
-        ZONES;
+        ZONES,
+        REGISTRY;
 
         /** @param mistake what operators do wrong; null if the seed is to say so */
         Outcome run(long seed, @Nullable MistakeKind mistake, StatePool states, @Nullable Consumer<String> trace) {
@@ -60,6 +62,7 @@ public final class SimMain {
                     WholeSimulation.runWithMistake(
                             seed, mistake == null ? MistakeKind.of(seed) : mistake, states, trace);
                 case ZONES -> WholeSimulation.runWithZones(seed, states, trace);
+                case REGISTRY -> RegistrySimulation.run(seed, states, trace);
             };
         }
 

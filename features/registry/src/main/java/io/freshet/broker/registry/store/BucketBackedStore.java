@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 public final class BucketBackedStore implements RegistryStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BucketBackedStore.class);
 
+    /** A restore skips offsets from the end of the mirror, which can be behind this node, so the jump seen here can be shorter. */
+    private static final long RESTORE_JUMP = QuorumRestore.SKIPPED_OFFSETS / 2;
+
     private final MetadataNode metadata;
     private final Scheduler scheduler;
     private final QuorumCopy quorum;
@@ -33,7 +36,7 @@ public final class BucketBackedStore implements RegistryStore, AutoCloseable {
     private final SharedRun rollForwards = new SharedRun(this::rollForward);
 
     /** The metadata offset at the start of the last complete roll-forward. */
-    private volatile long rolledAtOffset = -QuorumRestore.SKIPPED_OFFSETS;
+    private volatile long rolledAtOffset = -RESTORE_JUMP;
 
     private volatile boolean isClosed;
 
@@ -113,7 +116,7 @@ public final class BucketBackedStore implements RegistryStore, AutoCloseable {
 
     private boolean needsRollForward() {
         return FreshetVersion.of(metadata.image()) >= FreshetVersion.REGISTRY
-                && metadata.image().offset() - rolledAtOffset >= QuorumRestore.SKIPPED_OFFSETS;
+                && metadata.image().offset() - rolledAtOffset >= RESTORE_JUMP;
     }
 
     private CompletableFuture<Void> rollForward() {

@@ -76,7 +76,7 @@ final class BucketLog {
     CompletableFuture<RegistryCommit> read(ObjectStat object) {
         long revision = RegistryObjects.revision(object.key());
         return RetryLoop.start(() -> {
-            ByteBuffer bytes = RegistryObjects.allocate(revision, object.sizeBytes());
+            ByteBuffer bytes = ByteBuffer.allocate(RegistryObjects.checkedSize(revision, object.sizeBytes()));
             return store.read(object.key(), 0, bytes)
                     .thenApply(nothing -> RegistryObjects.decode(revision, bytes.flip()));
         });
