@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table;
 
+import io.freshet.common.registry.RegistryTransport;
 import io.freshet.table.catalog.NewTable;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.formats.TypeMapping;
@@ -13,6 +14,7 @@ import io.freshet.table.settings.TableMode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
 
@@ -81,6 +83,11 @@ public record PublishSettings(
 
     public PublishSettings endingWhenCaughtUp(boolean untilCaughtUp) {
         return new PublishSettings(topic, table, rows, untilCaughtUp, acceptLoss, newMapping);
+    }
+
+    /** See {@link RowSettings#withBuiltIn}. */
+    public PublishSettings withBuiltIn(Function<String, RegistryTransport> builtIn) {
+        return new PublishSettings(topic, table, rows.withBuiltIn(builtIn), untilCaughtUp, acceptLoss, newMapping);
     }
 
     public PublishSettings creatingWith(TypeMapping newMapping) {

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.apache.iceberg.Table;
 
 /** What can be done with tables. Each call opens and closes all that it needs, and blocks. */
@@ -136,6 +137,17 @@ public final class Tables {
             TableRange range,
             Optional<Map<String, ?>> client,
             Map<String, String> settings) {
+        return verify(warehouse, name, range, client, settings, UnaryOperator.identity());
+    }
+
+    /** @param withRegistry adds the way to the built-in registry; see {@link RowSettings#withBuiltIn} */
+    public static TableReport verify(
+            Warehouse warehouse,
+            TableName name,
+            TableRange range,
+            Optional<Map<String, ?>> client,
+            Map<String, String> settings,
+            UnaryOperator<RowSettings> withRegistry) {
         Table table = warehouse.open(name);
         TableCheck check = new TableCheck(table, letters(warehouse, name), name.toString(), range);
         if (client.isEmpty()) {
@@ -145,7 +157,7 @@ public final class Tables {
         try (TopicLog log = ConsumerLog.open(topic, client.get())) {
             Map<String, String> all = new HashMap<>(PublishSettings.of(table));
             all.putAll(settings);
-            return check.run(Optional.of(log), RowSettings.of(all));
+            return check.run(Optional.of(log), withRegistry.apply(RowSettings.of(all)));
         }
     }
 

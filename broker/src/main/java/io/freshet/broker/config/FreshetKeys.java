@@ -257,7 +257,8 @@ public final class FreshetKeys {
                     "",
                     MEDIUM,
                     "The URL of a Confluent-compatible schema registry. The console uses it to decode messages in"
-                            + " topics that do not set table.schema.registry.")
+                            + " topics that do not set table.schema.registry or a table format with schemas. If empty, it uses the"
+                            + " built-in registry.")
             .define(
                     AllowedRegistries.KEY,
                     ConfigDef.Type.LIST,

@@ -119,7 +119,12 @@ public final class TableKeys {
                     "The declared column types by field path, for example price:decimal(18,2), created:timestamptz,"
                             + " attrs:map<string,string>, payload:json. If empty, the table keeps its declarations;"
                             + " none removes them.")
-            .define(SCHEMA_REGISTRY, PASSWORD, "", MEDIUM, "The URL of a Confluent-compatible schema registry.")
+            .define(
+                    SCHEMA_REGISTRY,
+                    PASSWORD,
+                    "",
+                    MEDIUM,
+                    "The URL of an external, Confluent-compatible schema registry. If empty, the built-in registry is used.")
             .define(
                     "table.schema.subject",
                     STRING,
@@ -221,6 +226,18 @@ public final class TableKeys {
     /** Whether a topic with these {@link #settings} is to be a table. */
     public static boolean isEnabled(Map<String, String> settings) {
         return "true".equalsIgnoreCase(settings.getOrDefault(ENABLE, "").strip());
+    }
+
+    /** Whether this value of {@code table.key.format} or {@code table.value.format} is a format with schemas in a registry. */
+    public static boolean hasSchemas(String format) {
+        return List.of("avro", "protobuf", "jsonschema").contains(format.strip());
+    }
+
+    /** Whether a topic with these {@link #settings} has a format with schemas, and no external registry. */
+    public static boolean usesBuiltInRegistry(Map<String, String> settings) {
+        return settings.getOrDefault(SCHEMA_REGISTRY, "").isBlank()
+                && Stream.of("table.key.format", "table.value.format")
+                        .anyMatch(name -> hasSchemas(settings.getOrDefault(name, "")));
     }
 
     /** Throws InvalidConfigurationException if there is a name that nobody knows, or Kafka's ConfigException for a value of another type. */

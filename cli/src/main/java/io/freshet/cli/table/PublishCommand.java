@@ -69,7 +69,7 @@ final class PublishCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         TableName name = tableName();
-        PublishSettings settings = PublishSettings.of(source.topic, name, rows.settings())
+        PublishSettings settings = RegistryOptions.requireUrl(PublishSettings.of(source.topic, name, rows.settings()))
                 .endingWhenCaughtUp(untilCaughtUp)
                 .acceptingLoss(acceptLoss);
         try (StopSignal stop = StopSignal.listen()) {

@@ -25,7 +25,12 @@ final class RepairOptions {
     RepairOptions() {}
 
     TopicRepair open() {
+        HttpLogin login = HttpLogin.of(topic.client.file);
         return new TopicRepair(
-                topic.settings(), Catalogs.at(http, HttpLogin.of(topic.client.file)), topic.topic, registry.settings());
+                topic.settings(),
+                Catalogs.at(http, login),
+                topic.topic,
+                registry.settings(),
+                new ClusterRegistry(http, login));
     }
 }

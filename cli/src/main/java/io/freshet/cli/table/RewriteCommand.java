@@ -9,6 +9,7 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.common.table.TopicTable;
 import io.freshet.common.table.WrongColumn;
 import io.freshet.metadata.FreshetVersion;
+import io.freshet.table.PublishSettings;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.repair.Rewrite;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -84,7 +86,7 @@ final class RewriteCommand implements Callable<Integer> {
         if (directory != null) {
             TableName name = table == null ? TableName.ofTopic(topic.topic) : TableName.parse(table);
             try (Warehouse warehouse = Warehouse.open(directory)) {
-                return run(warehouse, name, rows.settings());
+                return run(warehouse, name, rows.settings(), RegistryOptions::requireUrl);
             }
         }
         if (table != null || !rows.settings().equals(rows.registry.settings())) {
@@ -102,13 +104,23 @@ final class RewriteCommand implements Callable<Integer> {
         }
         source = TopicRepair.withRegistry(source, rows.registry.settings());
         TableName name = TopicRepair.settings(source).table();
-        try (Warehouse warehouse = Where.open(where, HttpLogin.of(topic.client.file))) {
-            return run(warehouse.forTopic(source), name, source.settings());
+        HttpLogin login = HttpLogin.of(topic.client.file);
+        ClusterRegistry builtIn = new ClusterRegistry(Where.address(where), login);
+        try (Warehouse warehouse = Where.open(where, login)) {
+            return run(
+                    warehouse.forTopic(source),
+                    name,
+                    source.settings(),
+                    settings -> builtIn.addTo(settings, topic.settings()));
         }
     }
 
-    private int run(Warehouse warehouse, TableName name, Map<String, String> settings) {
-        Rewrite rewrite = new Rewrite(warehouse, topic.topic, name, settings, Randomness.secure());
+    private int run(
+            Warehouse warehouse,
+            TableName name,
+            Map<String, String> settings,
+            UnaryOperator<PublishSettings> withRegistry) {
+        Rewrite rewrite = new Rewrite(warehouse, topic.topic, name, settings, Randomness.secure(), withRegistry);
         Rewrite.Accepted accepted = new Rewrite.Accepted(acceptsDeadLetters, acceptsLoss, includesSkipped);
         try (StopSignal stop = StopSignal.listen();
                 TopicLog log = ConsumerLog.open(topic.topic, topic.settings())) {

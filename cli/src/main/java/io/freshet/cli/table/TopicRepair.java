@@ -36,15 +36,20 @@ public final class TopicRepair implements AutoCloseable {
     /**
      * @param client settings of Kafka's clients: servers and how to log in
      * @param catalog of the brokers
-     * @param registry settings of a schema registry, which the cluster does not tell; empty if the table needs none
+     * @param registry settings of an external schema registry, which the cluster does not disclose; empty if the table has none
      */
-    public TopicRepair(Map<String, ?> client, CatalogAddress catalog, String topic, Map<String, String> registry) {
+    TopicRepair(
+            Map<String, ?> client,
+            CatalogAddress catalog,
+            String topic,
+            Map<String, String> registry,
+            ClusterRegistry builtIn) {
         this.client = client;
         TopicTable wanted;
         try (TopicTables topics = new TopicTables(client)) {
             wanted = topics.get(topic);
         }
-        settings = settings(withRegistry(wanted, registry));
+        settings = builtIn.addTo(settings(withRegistry(wanted, registry)), client);
         warehouse = Warehouse.of(catalog).forTopic(wanted);
         boolean isOpen = false;
         try {

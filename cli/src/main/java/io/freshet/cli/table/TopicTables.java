@@ -9,6 +9,7 @@ import io.freshet.metadata.FreshetVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -60,6 +61,16 @@ public final class TopicTables implements AutoCloseable {
                             + " is not true); freshet table info lists the published topics");
         }
         return new TopicTable(topic, id, settings);
+    }
+
+    /** Whether the topic has a format with schemas and no external registry. The URL is a secret, but its presence is not. */
+    boolean usesBuiltInRegistry(String topic) {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        Map<String, String> own = new HashMap<>();
+        ask(topic, admin.describeConfigs(List.of(resource)).all()).values().iterator().next().entries().stream()
+                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                .forEach(entry -> own.put(entry.name(), Objects.requireNonNullElse(entry.value(), "")));
+        return !own.containsKey(TableKeys.SCHEMA_REGISTRY) && TableKeys.usesBuiltInRegistry(TableKeys.settings(own));
     }
 
     /** INVALID if the cluster's {@code freshet.version} is lower. */

@@ -97,8 +97,19 @@ final class VerifyCommand implements Callable<Integer> {
 
     private TableReport verify(Optional<Map<String, ?>> cluster) {
         TableRange range = new TableRange(LogPoint.parse(from), LogPoint.parse(to));
-        try (Warehouse warehouse = Where.open(where, HttpLogin.of(client.file))) {
-            return Tables.verify(warehouse, which.name(), range, cluster, registry.settings());
+        HttpLogin login = HttpLogin.of(client.file);
+        ClusterRegistry builtIn = new ClusterRegistry(Where.address(where), login);
+        boolean isLocal = where != null && where.warehouse != null;
+        try (Warehouse warehouse = Where.open(where, login)) {
+            return Tables.verify(
+                    warehouse,
+                    which.name(),
+                    range,
+                    cluster,
+                    registry.settings(),
+                    rows -> isLocal
+                            ? rows
+                            : rows.withBuiltIn(topic -> builtIn.requireUsedBy(topic, cluster.orElseThrow())));
         }
     }
 

@@ -35,6 +35,11 @@ public final class Where {
         if (given != null && given.warehouse != null) {
             return Warehouse.open(given.warehouse);
         }
-        return Warehouse.of(Catalogs.at(given == null || given.http == null ? InfoCommand.LOCAL : given.http, login));
+        return Warehouse.of(Catalogs.at(address(given), login));
+    }
+
+    /** The HTTP listener, for tables that the cluster publishes. */
+    static String address(@Nullable Where given) {
+        return given == null || given.http == null ? InfoCommand.LOCAL : given.http;
     }
 }

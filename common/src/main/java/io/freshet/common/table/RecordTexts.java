@@ -9,11 +9,10 @@ public interface RecordTexts {
     /**
      * Reads a key or a value that begins with the id of its schema. May block for some seconds.
      *
-     * @param registry address of the schema registry, which may contain credentials
      * @param subject that the schema is expected under; it selects the context of the ID
      * @throws io.freshet.common.FreshetException INVALID if the bytes are something else, UNAVAILABLE if the registry does not answer
      */
-    Text read(String registry, String subject, byte[] bytes);
+    Text read(SchemaSource registry, String subject, byte[] bytes);
 
     /**
      * @param format {@code AVRO}, {@code PROTOBUF} or {@code JSON}, as registries call them

@@ -22,15 +22,8 @@ public interface SchemaChecks {
     /**
      * What is wanted.
      *
-     * @param registry address of the schema registry, which may hold a login
      * @param subject that the schema must belong to
      * @param isDecoded whether the bytes must be readable by it, too
      */
-    record Rule(String registry, String subject, boolean isDecoded) {
-        /** Without the address, which may hold a login. */
-        @Override
-        public String toString() {
-            return subject;
-        }
-    }
+    record Rule(SchemaSource registry, String subject, boolean isDecoded) {}
 }

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.common.table;
 
+import io.freshet.common.registry.RegistryTransport;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Scheduler;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -19,6 +21,7 @@ import java.util.function.Supplier;
  * @param external the catalog that tables are in, if it is another one; {@code catalog} then only has why tables are paused or stalled
  * @param isWanted whether a topic is still there, and still to be this table, as of the call; may block
  * @param clients settings with which Kafka's clients reach this cluster now; they may read every topic
+ * @param registry reaches the built-in schema registry for the topic of a given name
  */
 public record TableHost(
         String warehouse,
@@ -27,6 +30,7 @@ public record TableHost(
         Optional<ExternalCatalog> external,
         Predicate<TopicTable> isWanted,
         Supplier<Map<String, Object>> clients,
+        Function<String, RegistryTransport> registry,
         Clock clock,
         Scheduler scheduler,
         Randomness randomness,

@@ -4,6 +4,7 @@ package io.freshet.common.table;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Makes tables of topics while it is open, on threads of its own. Safe for use by many threads; no call blocks but {@link #close}. */
@@ -22,6 +23,14 @@ public interface TableService extends AutoCloseable {
 
     /** What the table of a topic holds; nothing if there is none yet. */
     CompletableFuture<TableDetails> details(TopicTable topic);
+
+    /**
+     * Why the topic's table could not take keys or values of a schema; empty if it can.
+     *
+     * @param references the texts of all references by name, each after those that it needs
+     */
+    CompletableFuture<Optional<String>> rejection(
+            TopicTable topic, boolean isKey, String type, String text, Map<String, String> references);
 
     /** Answers a request of Iceberg's REST protocol. */
     CompletableFuture<Reply> answer(Request request);

@@ -138,7 +138,7 @@ final class RegistryHttp {
         return new Failure("closed the connection or sent an invalid HTTP response");
     }
 
-    private static JsonNode parse(byte[] body) {
+    static JsonNode parse(byte[] body) {
         try {
             return JSON.readTree(body);
         } catch (IOException e) {

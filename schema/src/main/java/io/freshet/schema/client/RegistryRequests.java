@@ -6,7 +6,6 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
-import io.freshet.common.table.RegistryAddress;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +27,7 @@ final class RegistryRequests {
     private static final List<Integer> UNSUPPORTED = List.of(400, 403, 404, 405, 422, 501);
 
     private final Clock clock = Clock.system();
-    private final RegistryAddress address;
-    private final RegistryCredentials credentials;
+    private final RegistryConnection connection;
     private final RegistryWaits waits;
     private final Duration timeout;
 
@@ -39,11 +37,10 @@ final class RegistryRequests {
      */
     record Result(Optional<JsonNode> body, long heapBytes, long nanos) {}
 
-    RegistryRequests(RegistryAddress address, RegistryWaits waits, Duration timeout) {
-        this.address = address;
+    RegistryRequests(RegistryConnection connection, RegistryWaits waits, Duration timeout) {
+        this.connection = connection;
         this.waits = waits;
         this.timeout = timeout;
-        credentials = new RegistryCredentials(address, clock);
     }
 
     Duration timeout() {
@@ -89,9 +86,9 @@ final class RegistryRequests {
             if (waits.isStopped()) {
                 throw unavailable(problem);
             }
-            waits.waiting("The schema registry " + address + " " + problem);
+            waits.waiting(connection.name() + " " + problem);
             if (attempt % ATTEMPTS_PER_WARNING == 0 && !waits.reportsFailures()) {
-                LOG.warn("Publishing is waiting for the schema registry {}, which {}", address, problem);
+                LOG.warn("Publishing is waiting. {} {}", connection.name(), problem);
             }
             Threads.pause(PAUSE);
         }
@@ -100,15 +97,12 @@ final class RegistryRequests {
     private Result getOnce(String path, Predicate<JsonNode> isExpected, Predicate<RegistryHttp.Response> isMissing)
             throws RegistryHttp.Failure {
         long startNanos = clock.nanoTime();
-        RegistryHttp.Response response = RegistryHttp.get(address.url(), path, credentials.headers(timeout), timeout);
+        RegistryHttp.Response response = connection.get(path, timeout);
         long nanos = clock.nanoTime() - startNanos;
         if (isMissing.test(response)) {
             return new Result(Optional.empty(), 0, nanos);
         }
         int status = response.status();
-        if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
-            credentials.rejected();
-        }
         if (status != HttpURLConnection.HTTP_OK) {
             throw new RegistryHttp.Failure("returned HTTP status " + status + advice(status));
         }
@@ -128,7 +122,6 @@ final class RegistryRequests {
     }
 
     FreshetException unavailable(String problem) {
-        return new FreshetException(
-                ErrorKind.UNAVAILABLE, "The schema registry " + address + " " + problem + "; retry later");
+        return new FreshetException(ErrorKind.UNAVAILABLE, connection.name() + " " + problem + "; retry later");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.schema.client;
 
+import io.freshet.common.registry.RegistryTransport;
 import io.freshet.common.table.RegistryAddress;
 import io.freshet.common.table.SchemaId;
 import io.freshet.schema.RegisteredSchema;
@@ -20,12 +21,22 @@ public final class SchemaRegistry {
     }
 
     public SchemaRegistry(RegistryAddress address, RegistryWaits waits) {
-        this(new RegistryRequests(address, waits, TIMEOUT));
+        this(new RegistryRequests(new RegistryConnection.External(address), waits, TIMEOUT));
+    }
+
+    /** A client of the cluster's built-in registry. */
+    public SchemaRegistry(RegistryTransport builtIn, RegistryWaits waits) {
+        this(new RegistryRequests(new RegistryConnection.BuiltIn(builtIn), waits, TIMEOUT));
+    }
+
+    /** A client of the built-in registry that does not retry. */
+    public static SchemaRegistry withoutRetries(RegistryTransport builtIn, Duration timeout) {
+        return new SchemaRegistry(new RegistryRequests(new RegistryConnection.BuiltIn(builtIn), () -> true, timeout));
     }
 
     /** A client that does not retry: a request fails with UNAVAILABLE after {@code timeout}. */
     public static SchemaRegistry withoutRetries(RegistryAddress address, Duration timeout) {
-        return new SchemaRegistry(new RegistryRequests(address, () -> true, timeout));
+        return new SchemaRegistry(new RegistryRequests(new RegistryConnection.External(address), () -> true, timeout));
     }
 
     /**

@@ -73,6 +73,11 @@ public final class ProtobufMessages {
         scopes.forEach(scope -> addExtensions(scope.getExtensions(), scope.getNestedTypes()));
     }
 
+    /** The top-level messages, in the order of their indexes. */
+    public List<Descriptor> topLevel() {
+        return file.getMessageTypes();
+    }
+
     /** The fields of a message, followed by its extensions in this schema. */
     public List<FieldDescriptor> fields(Descriptor message) {
         return extendedFields.getOrDefault(message, message.getFields());

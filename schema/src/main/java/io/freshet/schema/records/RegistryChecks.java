@@ -10,6 +10,7 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.common.table.SchemaChecks;
 import io.freshet.common.table.SchemaChecks.Rule;
 import io.freshet.common.table.SchemaId;
+import io.freshet.common.table.SchemaSource;
 import io.freshet.schema.RegisteredSchema;
 import io.freshet.schema.TextBudget;
 import io.freshet.schema.client.SchemaRegistry;
@@ -24,7 +25,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Validates records with cached lookups. A schema never changes, so a successful lookup is kept; a failed one is repeated after a while. */
+/**
+ * Validates records with cached lookups. A version can be deleted, so a successful lookup is repeated in the background, and
+ * applies until the registry contradicts it. A failed one is repeated after a while.
+ */
 public final class RegistryChecks implements SchemaChecks {
     private static final int THREADS = 2;
     private static final int MAX_WAITING = 1_000;
@@ -35,22 +39,23 @@ public final class RegistryChecks implements SchemaChecks {
     private static final long REMEMBERED_CHARACTERS = 16 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final long REFUSED_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long ACCEPTED_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long SILENT_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Clock clock = Clock.system();
+    private final Clock clock;
     private final RegistryClients clients = new RegistryClients(TIMEOUT);
     private final ExecutorService questions = Threads.pool("freshet-schema-checks", THREADS, MAX_WAITING);
     private final Map<Question, Answer> answers = new ConcurrentHashMap<>();
-    private final KeyedLimit<String> lookups = new KeyedLimit<>(MAX_WAITING_PER_REGISTRY);
+    private final KeyedLimit<SchemaSource> lookups = new KeyedLimit<>(MAX_WAITING_PER_REGISTRY);
     private final AtomicLong schemaCharacters = new AtomicLong();
 
-    private record Question(String registry, String subject, SchemaId id) {}
+    private record Question(SchemaSource registry, String subject, SchemaId id) {}
 
     /**
      * @param problem null if the schema is one of the subject's
      * @param reader of what follows the id; null if there is a problem
      * @param isSilent whether the registry has said nothing, and {@code problem} why
-     * @param untilNs when it is to be asked again; null: never
+     * @param untilNs when it is to be asked again; null while it is being asked
      */
     private record Answer(
             @Nullable String problem,
@@ -60,6 +65,14 @@ public final class RegistryChecks implements SchemaChecks {
 
     /** While the registry is asked. */
     private static final Answer ASKED = new Answer("the schema registry lookup is in progress", null, true, null);
+
+    public RegistryChecks() {
+        this(Clock.system());
+    }
+
+    RegistryChecks(Clock clock) {
+        this.clock = clock;
+    }
 
     @Override
     public @Nullable String problem(Rule rule, ByteBuffer bytes) {
@@ -71,7 +84,7 @@ public final class RegistryChecks implements SchemaChecks {
         Answer answer = answers.get(question);
         if (answer == null || (answer.untilNs != null && clock.nanoTime() - answer.untilNs >= 0)) {
             ask(question, answer);
-            answer = ASKED;
+            answer = meanwhile(answer);
         }
         if (answer.isSilent) {
             throw new FreshetException(
@@ -93,55 +106,81 @@ public final class RegistryChecks implements SchemaChecks {
         }
     }
 
+    /** What applies during a lookup. */
+    private static Answer meanwhile(@Nullable Answer before) {
+        return before == null || before.reader == null ? ASKED : new Answer(null, before.reader, false, null);
+    }
+
+    /** Lets a later record start the lookup again. */
+    private void abandon(Question question, Answer pending, @Nullable Answer before) {
+        if (before == null) {
+            answers.remove(question, pending);
+        } else {
+            answers.replace(question, pending, before);
+        }
+    }
+
     private void ask(Question question, @Nullable Answer before) {
         if (answers.size() >= REMEMBERED) {
             schemaCharacters.set(0);
             answers.clear();
         }
+        Answer pending = meanwhile(before);
         boolean isFirst = before == null
-                ? answers.putIfAbsent(question, ASKED) == null
-                : answers.replace(question, before, ASKED);
+                ? answers.putIfAbsent(question, pending) == null
+                : answers.replace(question, before, pending);
         if (!isFirst) {
             return;
         }
         if (!lookups.tryAcquire(question.registry)) {
-            answers.remove(question, ASKED);
+            abandon(question, pending, before);
             return;
         }
         try {
             questions.execute(() -> {
                 try {
-                    answers.put(question, answer(question));
+                    answers.put(question, answer(question, pending.reader));
                 } finally {
                     lookups.release(question.registry);
                 }
             });
         } catch (RejectedExecutionException e) {
             lookups.release(question.registry);
-            answers.remove(question, ASKED);
+            abandon(question, pending, before);
         }
     }
 
-    private Answer answer(Question question) {
+    /** @param known the reader of a schema that was accepted before */
+    private Answer answer(Question question, @Nullable Function<byte[], JsonNode> known) {
         try {
             SchemaRegistry registry = clients.of(question.registry);
             if (!registry.isRegisteredUnder(question.id, question.subject)) {
                 return refused("Schema " + question.id + " is not registered under subject " + question.subject);
             }
+            if (known != null) {
+                return accepted(known);
+            }
             RegisteredSchema schema = registry.byId(question.id, question.subject);
             if (schemaCharacters.addAndGet(schema.length()) > REMEMBERED_CHARACTERS) {
-                answers.values().removeIf(known -> known.reader != null);
+                answers.values().removeIf(old -> old.reader != null);
                 schemaCharacters.set(schema.length());
             }
-            return new Answer(
-                    null, SchemaTexts.reader(schema, TextBudget::forValidation).reader(), false, null);
+            return accepted(
+                    SchemaTexts.reader(schema, TextBudget::forValidation).reader());
         } catch (FreshetException e) {
+            if (known != null && e.kind() != ErrorKind.INVALID) {
+                return accepted(known);
+            }
             return e.kind() == ErrorKind.INVALID
                     ? refused(String.valueOf(e.getMessage()))
                     : new Answer(String.valueOf(e.getMessage()), null, true, clock.nanoTime() + SILENT_NS);
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             return refused("The schema cannot be parsed: " + e.getMessage());
         }
+    }
+
+    private Answer accepted(Function<byte[], JsonNode> reader) {
+        return new Answer(null, reader, false, clock.nanoTime() + ACCEPTED_NS);
     }
 
     private Answer refused(String why) {

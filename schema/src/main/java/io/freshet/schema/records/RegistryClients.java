@@ -2,6 +2,7 @@
 package io.freshet.schema.records;
 
 import io.freshet.common.table.RegistryAddress;
+import io.freshet.common.table.SchemaSource;
 import io.freshet.schema.client.SchemaRegistry;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -18,8 +19,14 @@ final class RegistryClients {
         this.timeout = timeout;
     }
 
-    /** INVALID if {@code address} is malformed. */
-    synchronized SchemaRegistry of(String address) {
+    /** INVALID if the address is malformed. */
+    SchemaRegistry of(SchemaSource source) {
+        return source instanceof SchemaSource.BuiltIn builtIn
+                ? SchemaRegistry.withoutRetries(builtIn.transport(), timeout)
+                : external(((SchemaSource.External) source).address());
+    }
+
+    private synchronized SchemaRegistry external(String address) {
         SchemaRegistry client = clients.computeIfAbsent(
                 address, text -> SchemaRegistry.withoutRetries(RegistryAddress.parse(text), timeout));
         if (clients.size() > MAX_CLIENTS) {

@@ -10,6 +10,7 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.table.RecordTexts;
 import io.freshet.common.table.RecordTexts.Text;
 import io.freshet.common.table.SchemaId;
+import io.freshet.common.table.SchemaSource;
 import io.freshet.schema.Invalid;
 import io.freshet.schema.RegisteredSchema;
 import io.freshet.schema.TextBudget;
@@ -33,15 +34,20 @@ public final class SchemaTexts implements RecordTexts {
     private static final int REMEMBERED = 1_000;
     private static final long REMEMBERED_CHARACTERS = 8 << 20;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long INVALID_NS = TimeUnit.SECONDS.toNanos(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Clock clock = Clock.system();
     private final RegistryClients clients = new RegistryClients(TIMEOUT);
     private final Map<Id, Reader> readers = new LinkedHashMap<>();
-    private final Map<String, Failure> silent = new LinkedHashMap<>();
+    private final Map<SchemaSource, Failure> silent = new LinkedHashMap<>();
+
+    /** Binary data often looks like a schema ID, and each lookup of a missing ID waits for the metadata quorum. */
+    private final Map<Id, Failure> invalid = new LinkedHashMap<>();
+
     private long schemaCharacters;
 
-    private record Id(String registry, String subject, SchemaId schema) {}
+    private record Id(SchemaSource registry, String subject, SchemaId schema) {}
 
     /** What reads the bytes after the id. */
     record Reader(String format, Function<byte[], JsonNode> reader) {}
@@ -49,7 +55,7 @@ public final class SchemaTexts implements RecordTexts {
     private record Failure(FreshetException why, long untilNs) {}
 
     @Override
-    public Text read(String registry, String subject, byte[] bytes) {
+    public Text read(SchemaSource registry, String subject, byte[] bytes) {
         SchemaId id = SchemaId.at(ByteBuffer.wrap(bytes));
         if (id == null) {
             throw Invalid.because(SchemaId.MISSING);
@@ -65,7 +71,8 @@ public final class SchemaTexts implements RecordTexts {
         if (known != null) {
             return known;
         }
-        Failure failure = silent.get(id.registry);
+        invalid.values().removeIf(old -> clock.nanoTime() - old.untilNs >= 0);
+        Failure failure = invalid.getOrDefault(id, silent.get(id.registry));
         if (failure != null && clock.nanoTime() - failure.untilNs < 0) {
             throw failure.why;
         }
@@ -87,6 +94,8 @@ public final class SchemaTexts implements RecordTexts {
             if (e.kind().isRetriable()) {
                 silent.values().removeIf(old -> clock.nanoTime() - old.untilNs >= 0);
                 silent.put(id.registry, new Failure(e, clock.nanoTime() + RETRY_NS));
+            } else if (id.registry instanceof SchemaSource.BuiltIn && invalid.size() < REMEMBERED) {
+                invalid.put(id, new Failure(e, clock.nanoTime() + INVALID_NS));
             }
             throw e;
         } catch (StackOverflowError e) {

@@ -9,6 +9,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.table.RecordTexts;
 import io.freshet.common.table.RecordTexts.Text;
 import io.freshet.common.table.SchemaChecks.Rule;
+import io.freshet.common.table.SchemaSource;
 import io.freshet.schema.client.TestRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -86,25 +87,28 @@ class SchemaTextsTest {
             """);
     }
 
+    private SchemaSource source() {
+        return new SchemaSource.External(registry.url());
+    }
+
     @Test
     void valuesReadAsTheirSchemasSay() throws IOException {
         RecordTexts texts = new SchemaTexts();
         int avro = registry.register("a", "AVRO", AVRO);
         int protobuf = registry.register("p", "PROTOBUF", PROTOBUF);
         int json = registry.register("j", "JSON", "{\"type\": \"object\"}");
-        assertThat(texts.read(registry.url(), "orders-value", withId(avro, order())))
+        assertThat(texts.read(source(), "orders-value", withId(avro, order())))
                 .isEqualTo(new Text(
                         "AVRO",
                         "{\"id\":7,\"name\":\"Zoë <b>\",\"day\":\"1970-01-02\",\"at\":\"1970-01-01T00:00:01.500Z\","
                                 + "\"price\":12.34,\"raw\":\"AQ==\",\"tags\":[\"x\"],\"sizes\":{\"w\":1.5}}"));
         // The second message of the schema: two numbers of Avro, 1 and 1; then id = 5, name = "é", kind = BIG.
         byte[] message = {2, 2, 8, 5, 18, 2, (byte) 0xc3, (byte) 0xa9, 24, 1, 42, 5, 10, 1, 'a', 16, 3};
-        assertThat(texts.read(registry.url(), "orders-value", withId(protobuf, message)))
+        assertThat(texts.read(source(), "orders-value", withId(protobuf, message)))
                 .isEqualTo(new Text(
                         "PROTOBUF",
                         "{\"id\":5,\"name\":\"é\",\"kind\":\"BIG\",\"sizes\":[],\"stock\":{\"a\":3},\"cash\":0}"));
-        assertThat(texts.read(
-                        registry.url(), "orders-value", withId(json, "{\"a\": 1}".getBytes(StandardCharsets.UTF_8))))
+        assertThat(texts.read(source(), "orders-value", withId(json, "{\"a\": 1}".getBytes(StandardCharsets.UTF_8))))
                 .isEqualTo(new Text("JSON", "{\"a\":1}"));
     }
 
@@ -112,18 +116,19 @@ class SchemaTextsTest {
     void whatCannotBeReadSaysWhy() {
         RecordTexts texts = new SchemaTexts();
         int avro = registry.register("a", "AVRO", AVRO);
-        assertThatThrownBy(() -> texts.read(registry.url(), "orders-value", withId(avro, (byte) 1)))
+        assertThatThrownBy(() -> texts.read(source(), "orders-value", withId(avro, (byte) 1)))
                 .isInstanceOf(FreshetException.class)
                 .hasMessageContaining("The data does not match its schema");
-        assertThatThrownBy(() -> texts.read(registry.url(), "orders-value", withId(99, (byte) 1)))
+        assertThatThrownBy(() -> texts.read(source(), "orders-value", withId(99, (byte) 1)))
                 .hasMessageContaining("no schema with ID 99");
-        assertThatThrownBy(() -> texts.read("http://user:plan ted@", "orders-value", withId(avro, (byte) 1)))
+        assertThatThrownBy(() -> texts.read(
+                        new SchemaSource.External("http://user:plan ted@"), "orders-value", withId(avro, (byte) 1)))
                 .isInstanceOf(FreshetException.class)
                 .hasMessageNotContaining("plan");
         registry.fail(1);
         int other = registry.register("b", "AVRO", AVRO);
         for (int i = 0; i < 2; i++) {
-            assertThatThrownBy(() -> texts.read(registry.url(), "orders-value", withId(other, (byte) 1)))
+            assertThatThrownBy(() -> texts.read(source(), "orders-value", withId(other, (byte) 1)))
                     .as("a registry that has just failed is not asked again")
                     .hasMessageContaining("503");
         }
@@ -149,7 +154,7 @@ class SchemaTextsTest {
                 withId(messages, ("\0" + "\n\0".repeat(200_000)).getBytes(StandardCharsets.UTF_8)),
                 withId(json, ("[" + "{},".repeat(200_000) + "{}]").getBytes(StandardCharsets.UTF_8)),
                 withId(json, ("[".repeat(200) + "]".repeat(200)).getBytes(StandardCharsets.UTF_8)))) {
-            assertThatThrownBy(() -> texts.read(registry.url(), "orders-value", value))
+            assertThatThrownBy(() -> texts.read(source(), "orders-value", value))
                     .hasMessageContaining("too large to display");
         }
     }
@@ -158,7 +163,7 @@ class SchemaTextsTest {
     void aSchemaPolicyAcceptsRecordsThatAreTooLargeToDisplay() {
         int json = registry.register("j", "JSON", "{}");
         RegistryChecks checks = new RegistryChecks();
-        Rule rule = new Rule(registry.url(), "j", true);
+        Rule rule = new Rule(source(), "j", true);
         byte[] large = withId(json, ("[" + "1,".repeat(150_000) + "1]").getBytes(StandardCharsets.UTF_8));
         await().ignoreExceptions().until(() -> checks.problem(rule, ByteBuffer.wrap(withId(json, (byte) '1'))) == null);
 

@@ -8,6 +8,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.table.RecordTexts;
 import io.freshet.common.table.SchemaId;
+import io.freshet.common.table.SchemaSource;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
@@ -19,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes of users' bytes what the console shows.
  *
- * @param registry the schema registry of the topic; empty without one
+ * @param registry the schema registry of the topic
  * @param texts reads by its schemas; asked for when the first such value comes
  * @param isRaw shows all bytes as they are, to be sent again
  */
-public record Payloads(String topic, String registry, Supplier<RecordTexts> texts, boolean isRaw) {
+public record Payloads(String topic, SchemaSource registry, Supplier<RecordTexts> texts, boolean isRaw) {
 
     /** A larger key or value is shown without schema decoding. */
     private static final int MAX_DECODED_BYTES = 1 << 20;
@@ -78,9 +79,11 @@ public record Payloads(String topic, String registry, Supplier<RecordTexts> text
             return plain(buffer, field, -1, null, maxBytes);
         }
         String problem = null;
-        if (!registry.isEmpty() && (Prefix.isCut(field) || field.size() > MAX_DECODED_BYTES)) {
+        // A small 8-byte number starts like the ID 0, which the built-in registry does not assign.
+        boolean isDecoded = schemaId != 0 || registry instanceof SchemaSource.External;
+        if (isDecoded && (Prefix.isCut(field) || field.size() > MAX_DECODED_BYTES)) {
             problem = "The data is too large to decode in the console";
-        } else if (!registry.isEmpty()) {
+        } else if (isDecoded) {
             try {
                 byte[] prefixed = SchemaId.prefixed(header, field.bytes());
                 return decoded(texts.get().read(registry, topic + subjectSuffix, prefixed), field, schemaId, maxBytes);

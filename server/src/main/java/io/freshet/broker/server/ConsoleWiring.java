@@ -11,17 +11,20 @@ import io.freshet.broker.console.NodeAnswers;
 import io.freshet.broker.console.Payloads;
 import io.freshet.broker.console.RecordSender;
 import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.feature.TopicRegistry;
 import io.freshet.broker.membership.Lease;
 import io.freshet.broker.quota.ClientQuotas;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.table.RecordTexts;
+import io.freshet.common.table.SchemaSource;
 import io.freshet.common.table.TableEngines;
 import io.freshet.protocol.ConnectedClient;
 import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
@@ -119,26 +122,29 @@ record ConsoleWiring(
                 context.services().scheduler());
     }
 
-    /** The console decodes a topic's records with the schema registry of its table, if it has one. */
+    /** The console decodes a topic's records with the schema registry of its table or policy, else with the console's, else with the built-in one. */
     private Payloads payloads(String topic) {
         String fallback = context.config()
                 .kafka()
                 .getPassword(FreshetKeys.CONSOLE_SCHEMA_REGISTRY)
                 .value();
-        String registry = context.metadata()
+        Map<String, String> configs = context.metadata()
                 .image()
                 .configs()
-                .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                .getOrDefault(TableKeys.SCHEMA_REGISTRY, fallback);
+                .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+        String registry = TableKeys.usesBuiltInRegistry(TableKeys.settings(configs))
+                ? ""
+                : configs.getOrDefault(TableKeys.SCHEMA_REGISTRY, fallback);
         Optional<String> rejection = registry.equals(fallback)
                 ? Optional.empty()
                 : AllowedRegistries.of(context.config().kafka()).rejection(registry);
+        SchemaSource source = SchemaSource.of(registry, TopicRegistry.of(context, topic));
         if (rejection.isPresent()) {
             RecordTexts rejected = (url, subject, bytes) -> {
                 throw new FreshetException(ErrorKind.DENIED, rejection.get());
             };
-            return new Payloads(topic, registry, () -> rejected, false);
+            return new Payloads(topic, source, () -> rejected, false);
         }
-        return new Payloads(topic, registry.strip(), TableEngines::texts, false);
+        return new Payloads(topic, source, TableEngines::texts, false);
     }
 }

@@ -9,10 +9,13 @@ import io.freshet.broker.console.RecordRows.Row;
 import io.freshet.broker.console.ScannedRecord.Prefix;
 import io.freshet.broker.fake.ScriptedPartition;
 import io.freshet.broker.peers.Question;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.registry.RegistryService;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.table.RecordTexts;
 import io.freshet.common.table.SchemaId;
-import io.freshet.common.table.TableEngines;
+import io.freshet.common.table.SchemaSource;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -40,7 +43,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Searches of several pages through partitions with gaps. */
 class RecordSearchTest {
-    private static final Payloads PLAIN = new Payloads("orders", "", TableEngines::texts, false);
+    private static final Payloads PLAIN = new Payloads(
+            "orders",
+            new SchemaSource.BuiltIn((target, timeoutMs) -> new RegistryService.Response(404, "")),
+            () -> (registry, subject, bytes) -> {
+                throw new FreshetException(ErrorKind.INVALID, "The schema registry has no schema with ID 42");
+            },
+            false);
 
     private final AtomicBoolean isLeased = new AtomicBoolean(true);
     private final RecordSearch search =
@@ -203,7 +212,11 @@ class RecordSearchTest {
     void bytesOfUsersAreShownAsTheyAre() {
         byte[] avro = {0, 0, 0, 0, 42, 'h', 'i'};
         assertThat(PLAIN.header(whole(avro), 100))
-                .isEqualTo(new RecordRows.Bytes("hi", true, false, 7, 42, null, null));
+                .isEqualTo(new RecordRows.Bytes(
+                        "hi", true, false, 7, 42, null, "The schema registry has no schema with ID 42"));
+        assertThat(PLAIN.header(whole(ByteBuffer.allocate(Long.BYTES).putLong(7).array()), 100)
+                        .problem())
+                .isNull();
         assertThat(PLAIN.header(whole(new byte[] {(byte) 0xff, 1}), 100))
                 .isEqualTo(new RecordRows.Bytes("/wE=", false, false, 2, -1, null, null));
         assertThat(PLAIN.header(whole("aäb".getBytes(StandardCharsets.UTF_8)), 2))
@@ -218,7 +231,8 @@ class RecordSearchTest {
                 whole(SchemaId.VALUE_HEADER.getBytes(StandardCharsets.UTF_8)), whole(new byte[] {0, 0, 0, 0, 9}));
         ScannedRecord record = new ScannedRecord(0, 0, null, whole(new byte[] {6}), List.of(header), 0);
 
-        assertThat(new Payloads("orders", "http://registry", () -> echo, false).value(record, 100))
+        assertThat(new Payloads("orders", new SchemaSource.External("http://registry"), () -> echo, false)
+                        .value(record, 100))
                 .isEqualTo(new RecordRows.Bytes("orders-value[0, 0, 0, 0, 9, 6]", true, false, 1, -1, "AVRO", null));
     }
 

@@ -7,6 +7,8 @@ import io.freshet.schema.avro.AvroInput;
 import io.freshet.schema.avro.AvroSchemas;
 import io.freshet.table.columns.ColumnLimits;
 import io.freshet.table.columns.ValueSchema;
+import java.util.List;
+import java.util.function.Supplier;
 import org.apache.avro.Schema;
 
 /** Decodes Avro's binary encoding with the writer's schema. */
@@ -41,6 +43,13 @@ final class AvroSchemaReader implements SchemaReader {
         // V1 has always removed a length, which some serializers write.
         return bytes -> decoder.decode(
                 mapping == TypeMapping.V1 && startsWithLength(bytes) ? bytes : AvroInput.withLength(bytes));
+    }
+
+    @Override
+    public List<Supplier<ValueSchema>> schemas(RegisteredSchema schema, TypeMapping mapping) {
+        AvroColumns columns = new AvroColumns(mapping);
+        AvroColumns.Node root = columns.root(AvroSchemas.parse(schema));
+        return List.of(() -> new ValueSchema(root.type(), columns.sources()));
     }
 
     private static boolean startsWithLength(byte[] bytes) {

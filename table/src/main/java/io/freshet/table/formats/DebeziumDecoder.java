@@ -6,6 +6,7 @@ import static io.freshet.table.formats.DebeziumColumns.OPERATION;
 import static io.freshet.table.formats.DebeziumColumns.SOURCE_TIME;
 import static io.freshet.table.formats.DebeziumColumns.UNCHANGED;
 
+import io.freshet.schema.RegisteredSchema;
 import io.freshet.table.columns.Unfit;
 import io.freshet.table.columns.ValueSchema;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.types.Types.NestedField;
@@ -82,6 +84,13 @@ final class DebeziumDecoder implements Decoder {
         Decoded row = change(event, operation, decoded.isOpen(), headers);
         long position = new DebeziumSource(event.struct("source")).position();
         return new Decoded(row.value(), row.schema(), row.isOpen(), row.change().at(position));
+    }
+
+    @Override
+    public List<Supplier<ValueSchema>> schemas(RegisteredSchema schema) {
+        return inner.schemas(schema).stream()
+                .<Supplier<ValueSchema>>map(event -> () -> (isUpsert ? ofRows : ofEvents).apply(event.get()))
+                .toList();
     }
 
     private static Decoded withoutRow(Change.Kind kind) {

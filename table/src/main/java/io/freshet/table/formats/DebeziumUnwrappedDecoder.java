@@ -3,11 +3,13 @@ package io.freshet.table.formats;
 
 import static io.freshet.table.formats.DebeziumColumns.UNCHANGED;
 
+import io.freshet.schema.RegisteredSchema;
 import io.freshet.table.columns.ValueSchema;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
@@ -57,6 +59,13 @@ final class DebeziumUnwrappedDecoder implements Decoder {
         return "d".equals(operation) || "true".equalsIgnoreCase(String.valueOf(row.get("__deleted")))
                 ? new Decoded(values, schema, decoded.isOpen(), Change.DELETE)
                 : updates.write(row, decoded.isOpen(), operation, null, headers);
+    }
+
+    @Override
+    public List<Supplier<ValueSchema>> schemas(RegisteredSchema schema) {
+        return inner.schemas(schema).stream()
+                .<Supplier<ValueSchema>>map(row -> () -> isUpsert ? row.get() : ofRows.apply(row.get()))
+                .toList();
     }
 
     /** From {@code add.fields=op} or {@code add.headers=op}. */

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.formats;
 
-import io.freshet.common.ErrorKind;
-import io.freshet.common.FreshetException;
 import io.freshet.schema.client.RegistryWaits;
 import io.freshet.schema.client.SchemaRegistry;
 import io.freshet.table.catalog.TopicBinding;
@@ -10,10 +8,10 @@ import io.freshet.table.formats.RegistryDecoder.Part;
 import io.freshet.table.rows.ColumnFormat;
 import io.freshet.table.rows.RowLayout;
 import io.freshet.table.settings.Envelope;
-import io.freshet.table.settings.RegistrySettings;
 import io.freshet.table.settings.RowSettings;
 import io.freshet.table.settings.TableMode;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.iceberg.Table;
 
 /** How keys and values of one table are read. Schemas that were seen stay known. Used by one thread. */
@@ -30,9 +28,10 @@ public record Decoders(Decoder keys, Decoder values) {
     public static Decoders of(String topic, Table table, RowSettings settings, RegistryWaits waits) {
         RowLayout layout = RowLayout.of(table);
         TypeMapping mapping = TypeMapping.of(table);
-        Optional<String> subject = settings.registry().flatMap(RegistrySettings::subject);
-        Decoder keys = of(layout.key(), settings, Part.keys(topic), mapping, waits);
-        Decoder values = of(layout.value(), settings, Part.values(topic, subject), mapping, waits);
+        Optional<String> subject = settings.registry().subject();
+        Supplier<SchemaRegistry> registry = () -> settings.registry().client(topic, waits);
+        Decoder keys = of(layout.key(), registry, Part.keys(topic), mapping);
+        Decoder values = of(layout.value(), registry, Part.values(topic, subject), mapping);
         Envelope envelope = settings.envelope();
         if (envelope == Envelope.none) {
             return new Decoders(keys, values);
@@ -54,24 +53,13 @@ public record Decoders(Decoder keys, Decoder values) {
         return decoder instanceof JsonDecoder json ? new ConnectJsonDecoder(json, usesSchemas) : decoder;
     }
 
-    private static Decoder of(
-            ColumnFormat format, RowSettings settings, Part part, TypeMapping mapping, RegistryWaits waits) {
+    private static Decoder of(ColumnFormat format, Supplier<SchemaRegistry> registry, Part part, TypeMapping mapping) {
         return switch (format) {
             case raw, string -> new PlainDecoder(format);
             case json -> new JsonDecoder();
-            case avro, protobuf, jsonschema -> {
-                SchemaRegistry registry = new SchemaRegistry(
-                        settings.registry()
-                                .orElseThrow(() -> new FreshetException(
-                                        ErrorKind.INVALID,
-                                        "The table uses the format " + format
-                                                + ", which requires a schema registry; set its URL with "
-                                                + RowSettings.REGISTRY))
-                                .address(),
-                        waits);
-                yield new RegistryDecoder(
-                        registry, SchemaReaders.of(format, !part.isLatest(), part.isKey()), part, mapping);
-            }
+            case avro, protobuf, jsonschema ->
+                new RegistryDecoder(
+                        registry.get(), SchemaReaders.of(format, !part.isLatest(), part.isKey()), part, mapping);
         };
     }
 }

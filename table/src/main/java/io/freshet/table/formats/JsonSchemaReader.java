@@ -6,7 +6,9 @@ import io.freshet.schema.json.JsonSchemas;
 import io.freshet.table.columns.ValueSchema;
 import io.freshet.table.columns.ValueSchema.Source;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Decodes JSON that has a JSON Schema. Types that the schema leaves open, and those of fields that it does not declare, are inferred
@@ -20,13 +22,24 @@ final class JsonSchemaReader implements SchemaReader {
 
     @Override
     public Decoder decoder(RegisteredSchema schema, TypeMapping mapping) {
-        JsonSchemas schemas = JsonSchemas.parse(schema);
         Map<Integer, Source> sources = new HashMap<>();
-        JsonSchemaColumn root = mapping == TypeMapping.V1
-                ? new JsonSchemaColumnsV1(schemas).root()
-                : new JsonSchemaColumns(schemas, sources).root();
+        JsonSchemaColumn root = root(schema, mapping, sources);
         ValueSchema values = new ValueSchema(root.type(), sources);
         JsonDecoder json = new JsonDecoder();
         return bytes -> new Decoded(root.convert(json.read(bytes)), values, true, Change.WRITE);
+    }
+
+    @Override
+    public List<Supplier<ValueSchema>> schemas(RegisteredSchema schema, TypeMapping mapping) {
+        Map<Integer, Source> sources = new HashMap<>();
+        JsonSchemaColumn root = root(schema, mapping, sources);
+        return List.of(() -> new ValueSchema(root.type(), sources));
+    }
+
+    private static JsonSchemaColumn root(RegisteredSchema schema, TypeMapping mapping, Map<Integer, Source> sources) {
+        JsonSchemas schemas = JsonSchemas.parse(schema);
+        return mapping == TypeMapping.V1
+                ? new JsonSchemaColumnsV1(schemas).root()
+                : new JsonSchemaColumns(schemas, sources).root();
     }
 }

@@ -16,9 +16,11 @@ import io.freshet.table.columns.Unfit;
 import io.freshet.table.columns.ValueSchema;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -76,7 +78,30 @@ final class ProtobufSchemaReader implements SchemaReader {
         }
     }
 
-    private MessageDecoder decoder(ProtobufMessages messages, Descriptor type, TypeMapping mapping) {
+    /** Messages that are parts of others are left out: nearly any table could take them, but they are rarely records. */
+    @Override
+    public List<Supplier<ValueSchema>> schemas(RegisteredSchema schema, TypeMapping mapping) {
+        ProtobufMessages messages = ProtobufMessages.of(schema, hasIndex);
+        List<Descriptor> all = messages.topLevel();
+        Set<Descriptor> whole = new HashSet<>(all);
+        for (Descriptor message : all) {
+            boolean isWhole = whole.contains(message);
+            removeParts(message, whole);
+            if (isWhole) { // a message may contain itself
+                whole.add(message);
+            }
+        }
+        return all.stream()
+                .filter(type -> hasIndex ? whole.contains(type) : type.getIndex() == 0)
+                .<Supplier<ValueSchema>>map(
+                        type -> () -> mapped(messages, type, mapping).schema())
+                .toList();
+    }
+
+    /** @param namesType whether decoded values have the name of their message */
+    private record Mapped(ProtobufColumn root, ValueSchema schema, boolean namesType) {}
+
+    private Mapped mapped(ProtobufMessages messages, Descriptor type, TypeMapping mapping) {
         boolean isFromConnect = isFromConnect(type, mapping);
         ProtobufColumns columns = new ProtobufColumns(messages, mapping, isFromConnect);
         ProtobufColumn root = isKey ? columns.ofKey(type) : columns.ofValue(type);
@@ -86,17 +111,22 @@ final class ProtobufSchemaReader implements SchemaReader {
         ValueSchema schema = needsType
                 ? NumberedColumns.withType(root.type().asStructType(), columns.sources())
                 : new ValueSchema(root.type(), columns.sources());
+        return new Mapped(root, schema, namesType);
+    }
+
+    private MessageDecoder decoder(ProtobufMessages messages, Descriptor type, TypeMapping mapping) {
+        Mapped mapped = mapped(messages, type, mapping);
         return (bytes, start) -> {
             Counter parsed = new Counter();
             Message message =
                     ProtobufInput.parse(messages, type, bytes, start, (values, depth) -> parsed.add(values), true);
-            Object value = root.read(message, new Counter());
-            if (namesType) {
+            Object value = mapped.root.read(message, new Counter());
+            if (mapped.namesType) {
                 @SuppressWarnings("unchecked")
                 Map<String, Object> fields = (Map<String, Object>) Objects.requireNonNull(value);
                 fields.put(NumberedField.TYPE_KEY, type.getFullName());
             }
-            return Decoded.withSchema(value, schema);
+            return Decoded.withSchema(value, mapped.schema);
         };
     }
 

@@ -8,9 +8,11 @@ import io.freshet.common.table.SchemaId;
 import io.freshet.schema.RegisteredSchema;
 import io.freshet.schema.client.SchemaRegistry;
 import io.freshet.table.columns.Unfit;
+import io.freshet.table.columns.ValueSchema;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -105,6 +107,18 @@ final class RegistryDecoder implements Decoder {
         return schema.decode(Arrays.copyOfRange(bytes, id.sizeBytes(), bytes.length));
     }
 
+    @Override
+    public List<Supplier<ValueSchema>> schemas(RegisteredSchema schema) {
+        if (!schema.type().equals(reader.schemaType())) {
+            throw Unfit.because(wrongType(schema));
+        }
+        return reader.schemas(schema, mapping);
+    }
+
+    private String wrongType(RegisteredSchema schema) {
+        return "The schema has type " + schema.type() + ", not " + reader.schemaType();
+    }
+
     private void cache(SchemaId id, Schema schema) {
         long characters = ENTRY_CHARACTERS + (schema.registered == null ? 0 : schema.registered.length());
         cachedCharacters += characters;
@@ -156,7 +170,7 @@ final class RegistryDecoder implements Decoder {
             if (registered.type().equals(reader.schemaType())) {
                 return new Schema(registered, reader.decoder(registered, mapping), "", clock.nanoTime());
             }
-            problem = "The schema has type " + registered.type() + ", not " + reader.schemaType();
+            problem = wrongType(registered);
         } catch (FreshetException e) {
             problem = String.valueOf(e.getMessage());
         } catch (RuntimeException | StackOverflowError e) {

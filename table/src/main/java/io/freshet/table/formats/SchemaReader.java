@@ -2,6 +2,9 @@
 package io.freshet.table.formats;
 
 import io.freshet.schema.RegisteredSchema;
+import io.freshet.table.columns.ValueSchema;
+import java.util.List;
+import java.util.function.Supplier;
 
 /** Understands the schemas of one format. */
 interface SchemaReader {
@@ -10,4 +13,7 @@ interface SchemaReader {
 
     /** A decoder for what follows the schema's id; INVALID if no table can hold such values. */
     Decoder decoder(RegisteredSchema schema, TypeMapping mapping);
+
+    /** See {@link Decoder#schemas}. */
+    List<Supplier<ValueSchema>> schemas(RegisteredSchema schema, TypeMapping mapping);
 }

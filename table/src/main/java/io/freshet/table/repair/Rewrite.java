@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.UpdateProperties;
@@ -94,6 +95,17 @@ public final class Rewrite {
     /** @param settings of the topic, by the names in {@link RowSettings}; the table's own formats and mode are the defaults */
     public Rewrite(
             Warehouse warehouse, String topic, TableName name, Map<String, String> settings, Randomness randomness) {
+        this(warehouse, topic, name, settings, randomness, UnaryOperator.identity());
+    }
+
+    /** @param withRegistry adds the way to the built-in registry; see {@link PublishSettings#withBuiltIn} */
+    public Rewrite(
+            Warehouse warehouse,
+            String topic,
+            TableName name,
+            Map<String, String> settings,
+            Randomness randomness,
+            UnaryOperator<PublishSettings> withRegistry) {
         table = warehouse.open(name);
         letterTable = Tables.letters(warehouse, name);
         letters = new DeadLetters(letterTable);
@@ -105,8 +117,8 @@ public final class Rewrite {
         // The draft's dead letters show which rows would be lost, whatever the policy.
         all.remove(RowSettings.ERRORS);
         all.remove(RowSettings.LAG_MS);
-        this.settings =
-                PublishSettings.of(topic, name, all).endingWhenCaughtUp(true).acceptingLoss(true);
+        this.settings = withRegistry.apply(
+                PublishSettings.of(topic, name, all).endingWhenCaughtUp(true).acceptingLoss(true));
         Tables.requireCompatible(this.settings, table);
     }
 

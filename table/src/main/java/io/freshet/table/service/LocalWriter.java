@@ -4,6 +4,7 @@ package io.freshet.table.service;
 import io.freshet.common.table.TableHost;
 import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitListener;
+import io.freshet.table.PublishSettings;
 import io.freshet.table.Tables;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.topic.ConsumerLog;
@@ -36,7 +37,13 @@ final class LocalWriter implements TableWriter {
                     .forTopic(topic)
                     .makingTablesWhile(
                             () -> !isStopped.getAsBoolean() && host.isWanted().test(topic));
-            Tables.publish(making, log, TopicSettings.of(topic), isStopped, listener);
+            PublishSettings settings = TopicSettings.of(topic);
+            Tables.publish(
+                    making,
+                    log,
+                    settings.rows().usesBuiltInRegistry() ? settings.withBuiltIn(host.registry()) : settings,
+                    isStopped,
+                    listener);
             isSound = true;
         } finally {
             if (isSound) {

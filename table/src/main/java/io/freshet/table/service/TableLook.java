@@ -4,17 +4,27 @@ package io.freshet.table.service;
 import io.freshet.common.table.TableDetails;
 import io.freshet.common.table.TopicTable;
 import io.freshet.common.table.WrongColumn;
+import io.freshet.schema.RegisteredSchema;
+import io.freshet.table.PublishSettings;
+import io.freshet.table.catalog.NewTable;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.columns.GrowingTable;
+import io.freshet.table.formats.SchemaTrial;
 import io.freshet.table.retype.WrongColumns;
 import io.freshet.table.settings.RowSettings;
+import io.freshet.table.shape.WantedArrangement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotSummary;
+import org.apache.iceberg.StaticTableOperations;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
 
 /** A closer look at one table, from its metadata alone. Calls block; safe for use by many threads. */
 record TableLook(Warehouse warehouse) {
@@ -40,10 +50,28 @@ record TableLook(Warehouse warehouse) {
                 wrong.isEmpty() ? "" : rewriteCommand(topic, rows));
     }
 
+    /** See {@link SchemaTrial}. */
+    Optional<String> rejection(TopicTable topic, boolean isKey, RegisteredSchema schema) {
+        PublishSettings settings = TopicSettings.of(topic);
+        Table table = warehouse.findOwned(settings.table(), topic).orElseGet(() -> planned(settings));
+        return SchemaTrial.rejection(
+                new GrowingTable(table, WantedArrangement.of(settings.rows())), settings.rows(), isKey, schema);
+    }
+
+    /** The table as it will be created. It exists only in memory, and has no files. */
+    private static Table planned(PublishSettings settings) {
+        NewTable wanted = settings.newTable();
+        TableMetadata metadata = TableMetadata.newTableMetadata(
+                wanted.schema(), PartitionSpec.unpartitioned(), "memory:", wanted.properties());
+        return new BaseTable(
+                new StaticTableOperations(metadata, null, null),
+                settings.table().toString());
+    }
+
     /** The registry's URL may contain a password, so the user has to supply it. */
     private static String rewriteCommand(TopicTable topic, RowSettings rows) {
         return "bin/freshet table rewrite --topic " + topic.topic()
-                + (rows.registry().isPresent() ? " --schema-registry URL" : "");
+                + (rows.registry().address().isPresent() ? " --schema-registry URL" : "");
     }
 
     private static List<Snapshot> newestFirst(Table table) {

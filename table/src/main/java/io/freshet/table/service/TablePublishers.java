@@ -11,6 +11,7 @@ import io.freshet.common.table.TableProblems;
 import io.freshet.common.table.TableService;
 import io.freshet.common.table.TableState;
 import io.freshet.common.table.TopicTable;
+import io.freshet.schema.RegisteredSchema;
 import io.freshet.table.catalog.CatalogErrors;
 import io.freshet.table.catalog.Warehouse;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -206,6 +208,15 @@ final class TablePublishers implements TableService {
     @Override
     public CompletableFuture<TableDetails> details(TopicTable topic) {
         return ask(() -> look.details(topic));
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> rejection(
+            TopicTable topic, boolean isKey, String type, String text, Map<String, String> references) {
+        List<RegisteredSchema.Reference> used = references.entrySet().stream()
+                .map(reference -> new RegisteredSchema.Reference(reference.getKey(), reference.getValue()))
+                .toList();
+        return ask(() -> look.rejection(topic, isKey, new RegisteredSchema(type, text, used)));
     }
 
     @Override

@@ -7,10 +7,8 @@ import io.freshet.common.table.TopicTable;
 import io.freshet.table.PublishSettings;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.formats.TypeMapping;
-import io.freshet.table.rows.ColumnFormat;
 import io.freshet.table.settings.RowSettings;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** What a topic says about its table, besides how its records become rows. */
 public final class TopicSettings {
@@ -44,10 +42,7 @@ public final class TopicSettings {
                     ErrorKind.INVALID, SCHEMA_POLICY + " is '" + policy + "'; it must be none, id or full");
         }
         RowSettings rows = RowSettings.of(settings);
-        boolean hasSchemas = Stream.of(rows.keyFormat(), rows.valueFormat())
-                .anyMatch(format -> format.filter(ColumnFormat::needsRegistry).isPresent());
-        boolean hasIds = rows.registry().filter(one -> one.subject().isEmpty()).isPresent();
-        if (!hasSchemas || !hasIds) {
+        if (!rows.hasSchemas() || rows.registry().subject().isPresent()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     SCHEMA_POLICY + "=" + policy + " requires records that carry a schema ID; set "

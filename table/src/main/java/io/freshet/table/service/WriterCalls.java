@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.service;
 
+import io.freshet.common.registry.RegistryService;
 import io.freshet.common.table.CatalogStore;
 import io.freshet.common.table.ExternalCatalog;
 import io.freshet.common.table.TopicTable;
@@ -34,6 +35,9 @@ public final class WriterCalls {
         boolean isWanted(TopicTable topic);
 
         Map<String, Object> clients();
+
+        /** {@link io.freshet.common.registry.RegistryTransport#get} for a topic. */
+        RegistryService.Response readRegistry(String topic, String target, long timeoutMs);
 
         boolean isStopped(long round);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.service;
 
+import io.freshet.common.registry.RegistryService;
 import io.freshet.common.table.CatalogStore;
 import io.freshet.common.table.TableHost;
 import io.freshet.common.table.TopicTable;
@@ -72,6 +73,11 @@ final class WriterHost implements WriterCalls.OfServer {
         Map<String, Object> settings = new HashMap<>(host.clients().get());
         settings.replaceAll((name, value) -> plain(value));
         return settings;
+    }
+
+    @Override
+    public RegistryService.Response readRegistry(String topic, String target, long timeoutMs) {
+        return host.registry().apply(topic).get(target, timeoutMs);
     }
 
     /** As Kafka's clients take it after its way through JSON. */

@@ -71,6 +71,7 @@ public final class WriterMain implements WriterCalls.OfWriter {
                 Optional.ofNullable(catalog),
                 server::isWanted,
                 server::clients,
+                topic -> (target, timeoutMs) -> server.readRegistry(topic, target, timeoutMs),
                 clock,
                 Threads.scheduler("freshet-scheduler"),
                 Randomness.secure(),

@@ -3,6 +3,7 @@ package io.freshet.table.settings;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.registry.RegistryTransport;
 import io.freshet.table.columns.DeclaredTypes;
 import io.freshet.table.rows.ColumnFormat;
 import java.time.Duration;
@@ -31,7 +32,7 @@ public record RowSettings(
         List<SortField> sortBy,
         Optional<DeclaredTypes> columnTypes,
         BadRecords badRecords,
-        Optional<RegistrySettings> registry,
+        RegistrySettings registry,
         int formatVersion,
         Duration lag) {
     public static final String KEY_FORMAT = "table.key.format";
@@ -84,7 +85,7 @@ public record RowSettings(
                 read.get(SORT_BY, SortField::parseAll).orElse(List.of()),
                 read.get(COLUMN_TYPES, RowSettings::types),
                 read.get(ERRORS, text -> text.oneOf(BadRecords.class)).orElse(BadRecords.table),
-                read.get(REGISTRY, RegistrySettings::parse).map(url -> new RegistrySettings(url, subject)),
+                new RegistrySettings(read.get(REGISTRY, RegistrySettings::parse), subject, Optional.empty()),
                 read.get(FORMAT_VERSION, text -> (int) text.number(2, 3)).orElse(2),
                 read.get(LAG_MS, text -> Duration.ofMillis(text.number(0, MAX_LAG_MS)))
                         .orElse(DEFAULT_LAG));
@@ -100,6 +101,34 @@ public record RowSettings(
         boolean isLikeValues = envelope == Envelope.debezium_unwrapped
                 || (envelope == Envelope.debezium && mode == TableMode.upsert && keyColumns.isEmpty());
         return keyFormat.or(() -> isLikeValues ? valueFormat : Optional.empty()).orElse(ColumnFormat.raw);
+    }
+
+    /** Whether the settings choose a format whose schemas are in a registry. */
+    public boolean hasSchemas() {
+        return keyFormat.filter(ColumnFormat::needsRegistry).isPresent()
+                || valueFormat.filter(ColumnFormat::needsRegistry).isPresent();
+    }
+
+    /** A table whose topic has lost its formats and its registry does not use it, because the IDs would select other schemas. */
+    public boolean usesBuiltInRegistry() {
+        return hasSchemas() && registry.address().isEmpty();
+    }
+
+    /** See {@link RegistrySettings#builtIn}. */
+    public RowSettings withBuiltIn(Function<String, RegistryTransport> builtIn) {
+        return new RowSettings(
+                keyFormat,
+                valueFormat,
+                mode,
+                keyColumns,
+                envelope,
+                partitionBy,
+                sortBy,
+                columnTypes,
+                badRecords,
+                new RegistrySettings(registry.address(), registry.subject(), Optional.of(builtIn)),
+                formatVersion,
+                lag);
     }
 
     private static List<String> columns(SettingText setting) {
@@ -120,8 +149,6 @@ public record RowSettings(
     }
 
     private void requireFitting() {
-        requireRegistry(KEY_FORMAT, keyFormat);
-        requireRegistry(VALUE_FORMAT, valueFormat);
         boolean hasColumns = valueFormat.map(ColumnFormat::hasColumns).orElse(true);
         if (!hasColumns && envelope != Envelope.none) {
             throw refused(ENVELOPE + " requires structured values; set " + VALUE_FORMAT
@@ -129,12 +156,6 @@ public record RowSettings(
         }
         if (mode == TableMode.append && !keyColumns.isEmpty()) {
             throw refused(KEY_COLUMNS + " applies only to upsert tables; set " + MODE + " to upsert");
-        }
-    }
-
-    private void requireRegistry(String name, Optional<ColumnFormat> format) {
-        if (format.isPresent() && format.get().needsRegistry() && registry.isEmpty()) {
-            throw refused(name + "=" + format.get() + " requires a schema registry; set its URL with " + REGISTRY);
         }
     }
 

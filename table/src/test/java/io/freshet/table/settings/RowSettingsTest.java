@@ -49,8 +49,7 @@ class RowSettingsTest {
                 "table.partition.by   | day(created           | is not a valid partition field",
                 "table.sort.by        | id,, name             | contains an empty column name",
                 "table.key.columns    | id, id                | distinct column names",
-                "table.key.columns    | id                    | set table.mode to upsert",
-                "table.value.format   | avro                  | set its URL with table.schema.registry"
+                "table.key.columns    | id                    | set table.mode to upsert"
             })
     void whatIsWrongIsRefusedWithTheReason(String name, String text, String reason) {
         Map<String, String> settings = new HashMap<>();

@@ -4,6 +4,7 @@ package io.freshet.broker.table;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.feature.TopicRegistry;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
@@ -137,6 +138,7 @@ final class LazyTableService implements AutoCloseable {
                 config.tableCatalog(),
                 this::isWanted,
                 context.cluster().clientSettings(),
+                topic -> TopicRegistry.of(context, topic),
                 services.clock(),
                 services.scheduler(),
                 services.randomness(),

@@ -5,13 +5,14 @@ import io.freshet.broker.config.AllowedRegistries;
 import io.freshet.broker.config.TableKeys;
 import io.freshet.broker.partition.RecordPolicy;
 import io.freshet.common.FreshetException;
+import io.freshet.common.registry.RegistryTransport;
 import io.freshet.common.table.SchemaChecks.Rule;
+import io.freshet.common.table.SchemaSource;
 import io.freshet.common.table.TableEngines;
 import io.freshet.metadata.MetadataNode.ImageListener;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -24,14 +25,15 @@ import org.slf4j.LoggerFactory;
 /** Which topics want schemas of their records. Fed by the metadata thread; asked on each append, which costs a look into a map. */
 final class SchemaPolicies implements ImageListener, Function<String, @Nullable RecordPolicy> {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaPolicies.class);
-    private static final Set<String> FORMATS = Set.of("avro", "protobuf", "jsonschema");
 
     private final AllowedRegistries registries;
+    private final Function<String, RegistryTransport> builtIn;
 
     /** Replaced whole. */
     private volatile Map<String, RecordPolicy> all = Map.of();
 
-    SchemaPolicies(AllowedRegistries registries) {
+    SchemaPolicies(AllowedRegistries registries, Function<String, RegistryTransport> builtIn) {
+        this.builtIn = builtIn;
         this.registries = registries;
     }
 
@@ -71,20 +73,20 @@ final class SchemaPolicies implements ImageListener, Function<String, @Nullable 
                 throw new PolicyViolationException("The records cannot be validated. " + rejection.get());
             };
         }
+        SchemaSource source =
+                SchemaSource.of(settings.getOrDefault(TableKeys.SCHEMA_REGISTRY, ""), builtIn.apply(topic));
+        TopicSubjects subjects = new TopicSubjects(topic, settings);
+        boolean isDecoded = wanted.equals("full");
         try {
             return new SchemaPolicy(
                     TableEngines.checks(),
-                    rule(topic + "-key", settings.getOrDefault("table.key.format", ""), wanted, settings),
-                    rule(topic + "-value", settings.getOrDefault("table.value.format", ""), wanted, settings));
+                    subjects.hasSchemas(TopicSubjects.KEY_FORMAT) ? new Rule(source, topic + "-key", isDecoded) : null,
+                    subjects.hasSchemas(TopicSubjects.VALUE_FORMAT)
+                            ? new Rule(source, topic + "-value", isDecoded)
+                            : null);
         } catch (FreshetException e) {
             LOG.error("Records of {} are accepted without schema validation: {}", topic, e.getMessage());
             return null;
         }
-    }
-
-    private static @Nullable Rule rule(String subject, String format, String wanted, Map<String, String> settings) {
-        return FORMATS.contains(format.strip())
-                ? new Rule(settings.getOrDefault(TableKeys.SCHEMA_REGISTRY, "").strip(), subject, wanted.equals("full"))
-                : null;
     }
 }

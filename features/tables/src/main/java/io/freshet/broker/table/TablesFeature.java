@@ -6,6 +6,7 @@ import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.feature.Feature;
 import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.feature.TopicRegistry;
 import io.freshet.broker.lag.GroupLag;
 import io.freshet.common.FreshetException;
 import io.freshet.common.table.TopicTable;
@@ -52,8 +53,9 @@ public final class TablesFeature implements Feature {
 
     public static Feature start(FeatureContext context) {
         TablesFeature tables = new TablesFeature(context);
-        SchemaPolicies schemas =
-                new SchemaPolicies(AllowedRegistries.of(context.config().kafka()));
+        SchemaPolicies schemas = new SchemaPolicies(
+                AllowedRegistries.of(context.config().kafka()), topic -> TopicRegistry.of(context, topic));
+        context.registry().addUsers(new TableSchemaUsers(context, tables.topics, tables.service));
         context.metadata().addListener(schemas);
         context.metadata().addListener(tables.topics);
         context.metadata().addListener(tables.missing);

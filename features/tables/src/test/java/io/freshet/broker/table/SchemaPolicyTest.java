@@ -8,6 +8,7 @@ import com.sun.management.ThreadMXBean;
 import io.freshet.common.table.SchemaChecks;
 import io.freshet.common.table.SchemaChecks.Rule;
 import io.freshet.common.table.SchemaId;
+import io.freshet.common.table.SchemaSource;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,6 +22,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 class SchemaPolicyTest {
+    private static final SchemaSource REGISTRY = new SchemaSource.External("http://registry");
+
     @Test
     void readsKeysAndValuesWithoutLoadingHeaders() {
         Header[] headers = new Header[500_000];
@@ -35,7 +38,8 @@ class SchemaPolicyTest {
             seen.add(StandardCharsets.UTF_8.decode(bytes).toString());
             return null;
         };
-        SchemaPolicy policy = new SchemaPolicy(checks, new Rule("", "key", false), new Rule("", "value", true));
+        SchemaPolicy policy =
+                new SchemaPolicy(checks, new Rule(REGISTRY, "key", false), new Rule(REGISTRY, "value", true));
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
         long before = threads.getCurrentThreadAllocatedBytes();
@@ -58,7 +62,8 @@ class SchemaPolicyTest {
             seen.add(StandardCharsets.UTF_8.decode(bytes).toString());
             return null;
         };
-        SchemaPolicy policy = new SchemaPolicy(checks, new Rule("", "key", true), new Rule("", "value", true));
+        SchemaPolicy policy =
+                new SchemaPolicy(checks, new Rule(REGISTRY, "key", true), new Rule(REGISTRY, "value", true));
         policy.require(MemoryRecords.withRecords(
                 Compression.NONE, new SimpleRecord(1, bytes("k"), bytes("v"), headers), new SimpleRecord(bytes("w"))));
         assertThat(seen).containsExactly("\0keysk", "\0lastv", "w");

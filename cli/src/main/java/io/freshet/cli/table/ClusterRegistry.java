@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.cli.table;
+
+import io.freshet.cli.http.HttpLogin;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.registry.RegistryService;
+import io.freshet.common.registry.RegistryTransport;
+import io.freshet.table.PublishSettings;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The built-in schema registry at a broker's HTTP listener, read with the permissions of the command's user. Thread-safe. */
+final class ClusterRegistry implements RegistryTransport {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    private final String address;
+    private final HttpLogin login;
+    private @Nullable HttpClient client;
+
+    ClusterRegistry(String address, HttpLogin login) {
+        this.address = address;
+        this.login = login;
+    }
+
+    /** Adds this registry to the settings of a topic that uses it. INVALID if the topic has another one, whose URL was not given. */
+    PublishSettings addTo(PublishSettings settings, Map<String, ?> kafka) {
+        if (!settings.rows().usesBuiltInRegistry()) {
+            return settings;
+        }
+        requireUsedBy(settings.topic(), kafka);
+        return settings.withBuiltIn(topic -> this);
+    }
+
+    /** Returns this registry. INVALID if the topic uses another one, in which the same IDs have other meanings. */
+    RegistryTransport requireUsedBy(String topic, Map<String, ?> kafka) {
+        try (TopicTables topics = new TopicTables(kafka)) {
+            if (!topics.usesBuiltInRegistry(topic)) {
+                throw new FreshetException(
+                        ErrorKind.INVALID,
+                        "The table's format requires a schema registry, and topic " + topic
+                                + " does not use the built-in one;"
+                                + " set its URL with --schema-registry, because the cluster does not disclose it");
+            }
+        }
+        return this;
+    }
+
+    @Override
+    public RegistryService.Response get(String target, long timeoutMs) {
+        HttpResponse<String> response;
+        try {
+            response = client().send(
+                            login.request(address, "/registry" + target)
+                                    .timeout(Duration.ofMillis(timeoutMs))
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "no response from " + address + "; check --http", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "the request was interrupted", e);
+        }
+        if (response.statusCode() == HttpURLConnection.HTTP_UNAUTHORIZED
+                || response.statusCode() == HttpURLConnection.HTTP_FORBIDDEN) {
+            throw new FreshetException(
+                    ErrorKind.DENIED,
+                    "The schema registry at " + address + " denied the request " + target
+                            + "; with --command-config, authenticate as a user who may read the subjects of the topic's records");
+        }
+        return new RegistryService.Response(response.statusCode(), response.body());
+    }
+
+    private synchronized HttpClient client() {
+        if (client == null) {
+            client = login.client(CONNECT_TIMEOUT);
+        }
+        return client;
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the Avro steps of {@code docs/get-started/tutorial.md} with Confluent's Python serializer, on one broker and other ports. */
+@Slow.Tables
+class TutorialST {
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(?:sh|text)\n(.*?)^```$");
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+
+    @TempDir
+    Path directory;
+
+    private String page = "";
+    private Path python = Path.of("");
+
+    @Test
+    void anAvroProducerAndASchemaChangeReachTheTable() throws Exception {
+        python = Path.of(ForeignClients.recentPython());
+        String port = Integer.toString(FreshetProcess.freePort());
+        String httpPort = Integer.toString(FreshetProcess.freePort());
+        page = Pattern.compile("9092|8080")
+                .matcher(Files.readString(FreshetProcess.distribution().resolve("docs/get-started/tutorial.md")))
+                .replaceAll(found -> found.group().equals("9092") ? port : httpPort)
+                .replace("data/tutorial", directory.resolve("data").toString());
+        Path log = directory.resolve("server.log");
+        String up = blocks("Start three brokers").get(0).replace(" --brokers 3", "");
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", "exec " + up)
+                .directory(FreshetProcess.distribution().toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process server = builder.start();
+        try {
+            await().atMost(TIMEOUT)
+                    .until(() -> !server.isAlive() || Files.readString(log).contains("Freshet is up"));
+            assertThat(server.isAlive()).as(Files.readString(log)).isTrue();
+            List<String> change = blocks("Change the schema");
+            // The first block installs the client.
+            run(blocks("Produce Avro records").get(1) + change.get(0));
+            URI table = URI.create("http://localhost:" + httpPort + "/api/tables/payments");
+            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+                try (InputStream response = table.toURL().openStream()) {
+                    JsonNode summary = new ObjectMapper().readTree(response).path("summary");
+                    assertThat(summary.path("rows").asLong()).as("%s", summary).isEqualTo(2);
+                }
+            });
+            assertThat(run(change.get(1)).replaceAll("(?m) +$", "")).isEqualTo(change.get(2));
+            String topic = " --topic payments --bootstrap-server localhost:" + port;
+            String backfill = "bin/freshet table backfill --http localhost:" + httpPort + topic;
+            assertThat(run(backfill)).contains("2 rows replaced 2 old rows; 0 dead letters");
+            String external = "bin/kafka-configs.sh --alter --add-config table.schema.registry=http://localhost:"
+                    + httpPort + "/registry" + topic;
+            assertThat(run(external + "\n! " + backfill + " 2>&1")).contains("does not use the built-in one");
+        } finally {
+            server.destroy();
+            server.waitFor();
+        }
+    }
+
+    private List<String> blocks(String heading) {
+        String section = page.split("\n## \\d+\\. " + heading + "\n", 2)[1].split("\n## ", 2)[0];
+        return BLOCK.matcher(section).results().map(block -> block.group(1)).toList();
+    }
+
+    private String run(String commands) throws Exception {
+        Command done = Command.exec(
+                (int) TIMEOUT.toSeconds(),
+                Map.of("PATH", python.getParent() + ":" + System.getenv("PATH")),
+                List.of(
+                        "bash",
+                        "-ec",
+                        "cd \"$0\"\n" + commands,
+                        FreshetProcess.distribution().toString()));
+        assertThat(done.code()).as(commands + done).isZero();
+        return done.output();
+    }
+}
