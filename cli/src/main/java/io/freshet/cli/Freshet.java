@@ -8,6 +8,7 @@ import io.freshet.cli.link.LinkCommand;
 import io.freshet.cli.natives.UnpackNativesCommand;
 import io.freshet.cli.query.QueryCommand;
 import io.freshet.cli.rehearse.RehearseCommand;
+import io.freshet.cli.schemas.SchemasCommand;
 import io.freshet.cli.storage.StorageCommand;
 import io.freshet.cli.table.TableCommand;
 import io.freshet.common.FreshetException;
@@ -35,6 +36,7 @@ public final class Freshet {
             StorageCommand.class,
             TableCommand.class,
             QueryCommand.class,
+            SchemasCommand.class,
             LinkCommand.class,
             RehearseCommand.class,
             UnpackNativesCommand.class,

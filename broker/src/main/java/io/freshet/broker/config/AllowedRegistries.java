@@ -50,6 +50,11 @@ public final class AllowedRegistries {
 
     /** Why a topic may not use {@code url}; empty if it may, or if the URL is blank. The reason omits the URL. */
     public Optional<String> rejection(String url) {
+        return rejection(url, TableKeys.SCHEMA_REGISTRY);
+    }
+
+    /** @param setting the name of the key or option that has the URL */
+    public Optional<String> rejection(String url, String setting) {
         if (url.isBlank()) {
             return Optional.empty();
         }
@@ -57,16 +62,16 @@ public final class AllowedRegistries {
         try {
             registry = RegistryAddress.parse(url);
         } catch (FreshetException e) {
-            return Optional.of(TableKeys.SCHEMA_REGISTRY + " is invalid. " + e.getMessage());
+            return Optional.of(setting + " is invalid. " + e.getMessage());
         }
         if (!isAllowed(registry.url())) {
-            return Optional.of("The URL in " + TableKeys.SCHEMA_REGISTRY + " is not listed in the broker's " + KEY
+            return Optional.of("The URL in " + setting + " is not listed in the broker's " + KEY
                     + "; use a listed schema registry, or ask an operator to add this one");
         }
         return registry.tokenUrl()
                 .filter(tokenUrl -> !isAllowed(tokenUrl))
-                .map(tokenUrl -> "The token endpoint in " + TableKeys.SCHEMA_REGISTRY
-                        + " is not listed in the broker's " + KEY + "; ask an operator to add it");
+                .map(tokenUrl -> "The token endpoint in " + setting + " is not listed in the broker's " + KEY
+                        + "; ask an operator to add it");
     }
 
     private boolean isAllowed(URI url) {

@@ -265,7 +265,8 @@ public final class FreshetKeys {
                     AllowedRegistries.ANY,
                     AllowedRegistries.VALIDATOR,
                     MEDIUM,
-                    "The URLs, without credentials, that topics may use in table.schema.registry. * allows any URL, and an"
+                    "The URLs, without credentials, that topics may use in table.schema.registry, and links in"
+                            + " --source-registry. * allows any URL, and an"
                             + " empty list allows none. Set it to the same value on all brokers and controllers.")
             .define(
                     TABLE_WAREHOUSE_URI,

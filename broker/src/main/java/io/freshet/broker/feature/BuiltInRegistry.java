@@ -15,6 +15,13 @@ import java.util.function.Function;
 
 /** Connects the feature that serves the schema registry with the parts of the broker that use it. Thread-safe. */
 public final class BuiltInRegistry implements SchemaUsers {
+    private static final Response NOT_FETCHED = new Response(
+            503,
+            "{\"error_code\":50003,\"message\":\"The schema is not in this registry, and the registry of a link's source"
+                    + " could not be asked for it; retry, and see freshet link status\"}");
+
+    private volatile Function<Request, CompletableFuture<Boolean>> missing =
+            request -> CompletableFuture.completedFuture(false);
     private final List<SchemaUsers> users = new CopyOnWriteArrayList<>();
     private volatile Function<Request, CompletableFuture<Response>> service = request -> CompletableFuture.failedFuture(
             new FreshetException(ErrorKind.UNAVAILABLE, "The schema registry is still starting; retry"));
@@ -25,7 +32,33 @@ public final class BuiltInRegistry implements SchemaUsers {
 
     /** Sends a request to this broker's registry, without HTTP. Does not block. */
     public CompletableFuture<Response> handle(Request request) {
+        List<String> path = request.path();
+        if (path.size() < 3
+                || !path.get(0).equals("schemas")
+                || !List.of("ids", "guids").contains(path.get(1))) {
+            return handleStored(request);
+        }
+        return handleStored(request)
+                .thenCompose(response -> response.status() != 404
+                        ? CompletableFuture.completedFuture(response)
+                        : missing.apply(request)
+                                .thenCompose(isFetched ->
+                                        isFetched ? handleStored(request) : CompletableFuture.completedFuture(response))
+                                .exceptionally(error -> NOT_FETCHED));
+    }
+
+    /** The same, without {@link #fetchMissingWith}. */
+    public CompletableFuture<Response> handleStored(Request request) {
         return service.apply(request);
+    }
+
+    /**
+     * Lets a feature supply the schema of a lookup by ID or GUID before a 404 is returned.
+     *
+     * @param missing must not block; completes with whether to look again, and fails if it is unknown whether the schema exists
+     */
+    public void fetchMissingWith(Function<Request, CompletableFuture<Boolean>> missing) {
+        this.missing = missing;
     }
 
     public void addUsers(SchemaUsers more) {

@@ -4,7 +4,9 @@ package io.freshet.cli.link;
 import io.freshet.broker.link.admin.LinkRequests;
 import io.freshet.broker.link.source.SourceSettings;
 import io.freshet.broker.link.state.Link;
+import io.freshet.cli.client.RegistryFile;
 import io.freshet.cli.output.Printing;
+import io.freshet.common.table.RegistryAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -61,8 +64,37 @@ abstract class ChangeCommand implements Callable<Integer> {
         @Nullable
         Long maxBytesPerSecond;
 
+        @Option(
+                names = "--source-registry",
+                paramLabel = "URL",
+                description =
+                        "Copy the schemas of this Confluent-compatible registry, with the same IDs, until the topics are finished."
+                                + " The brokers connect to it. 'none' stops the copying.")
+        @Nullable
+        String registry;
+
+        @Option(names = "--source-registry-config", paramLabel = "FILE", description = RegistryFile.HELP)
+        @Nullable
+        Path registryFile;
+
         LinkRequests.Connect request(@Nullable String source) {
-            return new LinkRequests.Connect(link, source, file == null ? null : read(file), maxBytesPerSecond);
+            return new LinkRequests.Connect(
+                    link, source, file == null ? null : read(file), maxBytesPerSecond, readRegistry());
+        }
+
+        private LinkRequests.@Nullable Registry readRegistry() {
+            if (registry == null || registry.equals("none")) {
+                if (registryFile != null) {
+                    throw new ParameterException(
+                            spec.commandLine(), "--source-registry-config requires --source-registry URL");
+                }
+                return registry == null ? null : new LinkRequests.Registry("");
+            }
+            String address = RegistryFile.address(registry, registryFile);
+            if (!RegistryAddress.parse(address).properties().isEmpty()) {
+                warnUnlessEncrypted();
+            }
+            return new LinkRequests.Registry(address);
         }
 
         private SourceSettings read(Path path) {
@@ -71,16 +103,20 @@ abstract class ChangeCommand implements Callable<Integer> {
                 print.progress("The link does not use these settings of " + path + ": "
                         + String.join(", ", source.unusedKeys()));
             }
+            if (!source.settings().values().isEmpty()) {
+                warnUnlessEncrypted();
+            }
+            return source.settings();
+        }
+
+        private void warnUnlessEncrypted() {
             boolean isEncrypted = String.valueOf(cluster.settings().get(SourceSettings.PROTOCOL))
                     .toUpperCase(Locale.ROOT)
                     .contains("SSL");
-            if (!source.settings().values().isEmpty()
-                    && !isEncrypted
-                    && !cluster.bootstrap.matches("(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+")) {
+            if (!isEncrypted && !cluster.bootstrap.matches("(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+")) {
                 print.progress("Warning: the connection to " + cluster.bootstrap
                         + ", which carries the source's credentials, does not use TLS.");
             }
-            return source.settings();
         }
     }
 
@@ -105,7 +141,7 @@ abstract class ChangeCommand implements Callable<Integer> {
 
     @Command(
             name = "update",
-            description = "Changes the credentials, address or throughput limit of a link.",
+            description = "Changes the credentials, address, schema registry or throughput limit of a link.",
             mixinStandardHelpOptions = true)
     static final class Update extends Connect {
         @Option(

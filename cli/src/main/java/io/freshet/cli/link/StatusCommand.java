@@ -6,6 +6,7 @@ import static io.freshet.cli.output.TextTable.right;
 
 import io.freshet.broker.link.admin.LinkReport;
 import io.freshet.broker.link.admin.LinkRequests;
+import io.freshet.broker.link.schemas.SchemaStatus;
 import io.freshet.cli.output.Printing;
 import io.freshet.cli.output.TextTable;
 import java.util.ArrayList;
@@ -62,6 +63,16 @@ final class StatusCommand implements Callable<Integer> {
                         ? "no throughput limit"
                         : "limited to " + Amounts.rate(report.maxBytesPerSecond()));
         print.text("Selected: " + report.selection().describe());
+        SchemaStatus schemas = report.schemas();
+        if (schemas != null) {
+            print.text(
+                    "Schemas from %s: %s%s",
+                    schemas.url(),
+                    schemas.state().name().toLowerCase(Locale.ROOT),
+                    schemas.versions() < 0
+                            ? ""
+                            : ", " + schemas.verified() + " of " + schemas.versions() + " versions copied");
+        }
         TextTable table = new TextTable(
                 left("TOPIC"), left("PHASE"), right("PARTITIONS"), right("COPIED"), right("LAG"), right("THROUGHPUT"));
         for (LinkReport.Topic topic : report.topics()) {

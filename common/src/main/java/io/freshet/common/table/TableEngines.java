@@ -80,6 +80,19 @@ public final class TableEngines {
         static final RegistryEngine ENGINE = find(RegistryEngine.class);
     }
 
+    /** The client of external schema registries; INVALID if this installation has none. */
+    public static RegistryReaders registryReaders() {
+        try {
+            return LoadedReaders.READERS;
+        } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
+            throw missing("read another schema registry", e);
+        }
+    }
+
+    private static final class LoadedReaders {
+        static final RegistryReaders READERS = find(RegistryReaders.class);
+    }
+
     private static FreshetException missing(String what, LinkageError e) {
         return new FreshetException(
                 ErrorKind.INVALID,

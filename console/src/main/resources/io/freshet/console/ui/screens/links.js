@@ -27,6 +27,13 @@ function timeLeft(link) {
   return copied.every((topic) => topic.lag === 0 || (topic.lag > 0 && topic.lagMs < 1000)) ? "Caught up" : "Unknown";
 }
 
+const SCHEMA_STATES = { STARTING: "Starting", FOLLOWING: "Following", FAILING: "Failing", ENDED: "Ended" };
+
+function schemas(status) {
+  if (!status) return "Not copied";
+  return SCHEMA_STATES[status.state] + (status.versions < 0 ? "" : `, ${count(status.verified)} of ${count(status.versions)} versions`);
+}
+
 function Link({ link }) {
   const problems = [...link.problems, ...link.topics.flatMap((topic) => topic.problems.map((problem) => `${topic.name}: ${problem}`))];
   const command = (name) => `bin/freshet link ${name} ${shell(link.name)} --bootstrap-server ${server()}`;
@@ -35,6 +42,7 @@ function Link({ link }) {
       ["Source", link.source, link.sourceClusterId],
       ["Topics", patterns(link.selection.topics), link.selection.excludedTopics.length > 0 ? `except ${patterns(link.selection.excludedTopics)}` : undefined],
       ["Groups", patterns(link.selection.groups)],
+      ["Schemas", schemas(link.schemas), link.schemas?.url],
       ["Time left", timeLeft(link)],
       ["Throughput limit", link.maxBytesPerSecond > 0 ? rate(link.maxBytesPerSecond) : "None"],
     ]} />

@@ -12,6 +12,8 @@ import io.freshet.broker.link.digest.DigestService;
 import io.freshet.broker.link.feed.Feeds;
 import io.freshet.broker.link.follow.Following;
 import io.freshet.broker.link.forward.LinkedWrites;
+import io.freshet.broker.link.schemas.SchemaFollowing;
+import io.freshet.broker.link.schemas.SourceRegistries;
 import io.freshet.broker.link.source.Sealing;
 import io.freshet.broker.link.source.Sources;
 import io.freshet.broker.link.state.LinkStore;
@@ -34,9 +36,12 @@ public final class LinkFeature implements Feature {
         parts.add(following);
         parts.add(new Feeds(context));
         parts.add(new DigestService(context));
-        CutoverService cutover = new CutoverService(context, following.groups());
+        SourceRegistries registries = new SourceRegistries(context, sealing);
+        SchemaFollowing schemas = new SchemaFollowing(context, registries);
+        parts.add(schemas);
+        CutoverService cutover = new CutoverService(context, following.groups(), schemas);
         parts.add(cutover);
-        parts.add(new LinkCommands(context, sealing, cutover));
+        parts.add(new LinkCommands(context, sealing, registries, cutover));
     }
 
     public static Feature start(FeatureContext broker) {

@@ -4,6 +4,8 @@ package io.freshet.broker.link.admin;
 import io.freshet.broker.link.admin.LinkRequests.Changed;
 import io.freshet.broker.link.context.LinkContext;
 import io.freshet.broker.link.forward.ProducerIdRanges;
+import io.freshet.broker.link.schemas.SealedRegistries;
+import io.freshet.broker.link.schemas.SourceRegistries;
 import io.freshet.broker.link.source.KeyExchange;
 import io.freshet.broker.link.source.Sealing;
 import io.freshet.broker.link.source.SourceSettings;
@@ -28,12 +30,14 @@ final class LinkAdmin {
     private final LinkContext context;
     private final Sealing sealing;
     private final KeyExchange keys;
+    private final SourceRegistries registries;
     private volatile String creating = "";
 
-    LinkAdmin(LinkContext context, Sealing sealing, KeyExchange keys) {
+    LinkAdmin(LinkContext context, Sealing sealing, KeyExchange keys, SourceRegistries registries) {
         this.context = context;
         this.sealing = sealing;
         this.keys = keys;
+        this.registries = registries;
     }
 
     synchronized Changed create(LinkRequests.Connect request) {
@@ -55,7 +59,9 @@ final class LinkAdmin {
             throw invalid("The source at " + bootstrap + " has this cluster's ID, " + clusterId
                     + ". --source must be the cluster to copy from, and --bootstrap-server the Freshet cluster");
         }
-        Link draft = sealing.seal(new Link(name, bootstrap, clusterId, "", Link.Selection.NONE, rate, 0), settings);
+        Link draft = withRegistry(
+                sealing.seal(new Link(name, bootstrap, clusterId, "", Link.Selection.NONE, rate, 0), settings),
+                request);
         creating = name;
         try {
             long idsEnd =
@@ -64,7 +70,14 @@ final class LinkAdmin {
             commit(context.store()
                     .change(seen)
                     .put(new Link(
-                            name, bootstrap, clusterId, draft.sealedSettings(), draft.selection(), rate, idsEnd)));
+                            name,
+                            bootstrap,
+                            clusterId,
+                            draft.sealedSettings(),
+                            draft.selection(),
+                            rate,
+                            idsEnd,
+                            draft.registry())));
         } finally {
             creating = "";
         }
@@ -96,8 +109,12 @@ final class LinkAdmin {
 
     Changed update(LinkRequests.Connect request) {
         SourceSettings settings = request.settings();
-        if (request.bootstrap() == null && settings == null && request.maxBytesPerSecond() == null) {
-            throw invalid("Specify at least one of --source, --source-config and --max-bytes-per-second");
+        if (request.bootstrap() == null
+                && settings == null
+                && request.maxBytesPerSecond() == null
+                && request.registry() == null) {
+            throw invalid(
+                    "Specify at least one of --source, --source-config, --source-registry and --max-bytes-per-second");
         }
         Links seen = latest(context);
         Link old = seen.require(request.link());
@@ -109,7 +126,8 @@ final class LinkAdmin {
                 old.sealedSettings(),
                 old.selection(),
                 rate(request.maxBytesPerSecond(), old.maxBytesPerSecond()),
-                old.localProducerIdsEnd());
+                old.localProducerIdsEnd(),
+                old.registry());
         if (settings == null && !bootstrap.equals(old.bootstrap())) {
             if (!old.sealedSettings().isEmpty()) {
                 throw invalid("The stored credentials of link " + old + " are only valid for " + old.bootstrap()
@@ -126,8 +144,18 @@ final class LinkAdmin {
             link = sealing.seal(link, settings);
             keys.share(link);
         }
-        commit(context.store().change(seen).put(link));
+        commit(context.store().change(seen).put(withRegistry(link, request)));
         return changed(link, "Updated link " + link + ".");
+    }
+
+    private Link withRegistry(Link link, LinkRequests.Connect request) {
+        LinkRequests.Registry registry = request.registry();
+        if (registry == null) {
+            return link;
+        }
+        Link next = registries.connect(link, registry.address());
+        keys.share(SealedRegistries.envelope(next));
+        return next;
     }
 
     private static long rate(@Nullable Long wanted, long otherwise) {

@@ -15,6 +15,7 @@ import io.freshet.broker.link.cutover.Cutover;
 import io.freshet.broker.link.cutover.CutoverRequest;
 import io.freshet.broker.link.cutover.CutoverResult;
 import io.freshet.broker.link.follow.SourceUsers;
+import io.freshet.broker.link.schemas.SourceRegistries;
 import io.freshet.broker.link.source.KeyExchange;
 import io.freshet.broker.link.source.Sealing;
 import io.freshet.broker.link.state.Link;
@@ -51,10 +52,10 @@ public final class LinkCommands implements LinkPart {
 
     private volatile Scheduler.Cancellable ticks = () -> {};
 
-    public LinkCommands(LinkContext context, Sealing sealing, Cutover cutover) {
+    public LinkCommands(LinkContext context, Sealing sealing, SourceRegistries registries, Cutover cutover) {
         this.context = context;
         keys = new KeyExchange(context.broker(), sealing.keys());
-        LinkAdmin admin = new LinkAdmin(context, sealing, keys);
+        LinkAdmin admin = new LinkAdmin(context, sealing, keys, registries);
         upkeep = new LinkUpkeep(context, admin, keys);
         move("check", cutover::check);
         move("switch", cutover::switchOver);
@@ -103,7 +104,7 @@ public final class LinkCommands implements LinkPart {
                                         report(
                                                 context.store().current().all(),
                                                 new LinkReports.View(
-                                                        call.viewer()::seesTopic, call.viewer()::seesGroup))),
+                                                        call.viewer()::seesTopic, call.viewer()::seesGroup, false))),
                                 reads));
     }
 
@@ -189,7 +190,8 @@ public final class LinkCommands implements LinkPart {
                 name == null ? links.all() : List.of(links.require(name)),
                 new LinkReports.View(
                         isSelected.and(topic -> seesAll || rights.shows(caller, DESCRIBE, ResourceType.TOPIC, topic)),
-                        group -> seesAll || rights.shows(caller, DESCRIBE, ResourceType.GROUP, group)));
+                        group -> seesAll || rights.shows(caller, DESCRIBE, ResourceType.GROUP, group),
+                        seesAll));
     }
 
     private LinkReport.All report(List<Link> links, LinkReports.View view) {

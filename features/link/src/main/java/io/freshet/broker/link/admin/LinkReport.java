@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.link.admin;
 
+import io.freshet.broker.link.schemas.SchemaStatus;
 import io.freshet.broker.link.state.Link;
 import io.freshet.broker.link.state.Phase;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status of a link. This is the JSON of {@code freshet link status} and {@code /api/links}. A number that is not known is -1.
@@ -11,6 +13,7 @@ import java.util.List;
  * @param secondsLeft until the listed topics have caught up; unknown if the lag is not shrinking
  * @param problems those that do not belong to a linked topic
  * @param notes what was deliberately not copied
+ * @param schemas null if the link has no schema registry; its findings are also in {@code problems} and {@code notes}
  */
 public record LinkReport(
         String name,
@@ -22,7 +25,8 @@ public record LinkReport(
         long secondsLeft,
         List<Topic> topics,
         List<String> problems,
-        List<String> notes) {
+        List<String> notes,
+        @Nullable SchemaStatus schemas) {
     /** The response that lists links. */
     public record All(List<LinkReport> links) {}
 

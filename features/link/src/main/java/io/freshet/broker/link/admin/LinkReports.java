@@ -10,6 +10,7 @@ import io.freshet.broker.link.follow.FollowStatus.Finding;
 import io.freshet.broker.link.follow.FollowStatus.Subject;
 import io.freshet.broker.link.follow.FollowStatuses;
 import io.freshet.broker.link.forward.WriteStatuses;
+import io.freshet.broker.link.schemas.SchemaStatus;
 import io.freshet.broker.link.state.Link;
 import io.freshet.broker.link.state.LinkedTopic;
 import io.freshet.common.FreshetException;
@@ -24,14 +25,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the status of a link from all brokers. Stateless; it blocks. */
 record LinkReports(LinkContext context) {
     private static final Duration SAMPLE = Duration.ofSeconds(2);
 
-    /** The topics and groups that a report may mention. */
-    record View(Predicate<String> topics, Predicate<String> groups) {
-        static final View ALL = new View(topic -> true, group -> true);
+    /** The topics, groups and subjects that a report may mention. */
+    record View(Predicate<String> topics, Predicate<String> groups, boolean showsSubjects) {
+        static final View ALL = new View(topic -> true, group -> true, true);
 
         private boolean shows(Finding finding) {
             return finding.name().isEmpty()
@@ -74,7 +76,7 @@ record LinkReports(LinkContext context) {
                         LinkReport.copyLag(last.topics()),
                         second.nanos - first.nanos)
                 : -1;
-        return report(second.link, secondsLeft, last.topics(), last.problems(), last.notes());
+        return report(second.link, secondsLeft, last.topics(), last.problems(), last.notes(), last.schemas());
     }
 
     /** From the rate at which the lag shrinks, so that new writes count. */
@@ -91,6 +93,7 @@ record LinkReports(LinkContext context) {
         var feeds = new FeedStatuses(context).ask(link.name());
         var writes = new WriteStatuses(context).ask(link.name());
         var following = new FollowStatuses(context).ask(link.name()).exceptionally(LinkReports::unavailable);
+        var registry = SchemaStatus.ask(context.broker(), link);
         Map<String, TopicSummary> summaries = new TreeMap<>();
         for (LinkedTopic topic : context.store().current().topicsOf(link.name())) {
             TopicImage image = context.broker().metadata().image().topics().getTopic(topic.name());
@@ -125,9 +128,21 @@ record LinkReports(LinkContext context) {
             }
         }
         following.join().notes().stream().filter(view::shows).forEach(finding -> notes.add(text(finding)));
+        Optional<SchemaStatus> schemas =
+                registry.join().map(status -> view.showsSubjects ? status : status.withoutNames());
+        schemas.ifPresent(status -> {
+            problems.addAll(status.problems());
+            notes.addAll(status.notes());
+        });
         List<LinkReport.Topic> topics =
                 summaries.values().stream().map(TopicSummary::build).toList();
-        return report(link, isLagKnown(topics) && LinkReport.copyLag(topics) == 0 ? 0 : -1, topics, problems, notes);
+        return report(
+                link,
+                isLagKnown(topics) && LinkReport.copyLag(topics) == 0 ? 0 : -1,
+                topics,
+                problems,
+                notes,
+                schemas.orElse(null));
     }
 
     private static void with(Map<String, TopicSummary> summaries, String topic, Consumer<TopicSummary> action) {
@@ -145,7 +160,12 @@ record LinkReports(LinkContext context) {
     }
 
     private static LinkReport report(
-            Link link, long secondsLeft, List<LinkReport.Topic> topics, List<String> problems, List<String> notes) {
+            Link link,
+            long secondsLeft,
+            List<LinkReport.Topic> topics,
+            List<String> problems,
+            List<String> notes,
+            @Nullable SchemaStatus schemas) {
         return new LinkReport(
                 link.name(),
                 link.bootstrap(),
@@ -156,6 +176,7 @@ record LinkReports(LinkContext context) {
                 secondsLeft,
                 topics,
                 problems,
-                notes);
+                notes,
+                schemas);
     }
 }

@@ -5,9 +5,11 @@ import io.freshet.broker.link.cutover.Gate;
 import io.freshet.broker.link.source.SourceSettings;
 import io.freshet.broker.link.state.Link;
 import io.freshet.broker.peers.Question;
+import io.freshet.common.table.RegistryAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,29 @@ public final class LinkRequests {
             String link,
             @Nullable String bootstrap,
             @Nullable SourceSettings settings,
-            @Nullable Long maxBytesPerSecond) {}
+            @Nullable Long maxBytesPerSecond,
+            @Nullable Registry registry) {
+        public Connect(
+                String link,
+                @Nullable String bootstrap,
+                @Nullable SourceSettings settings,
+                @Nullable Long maxBytesPerSecond) {
+            this(link, bootstrap, settings, maxBytesPerSecond, null);
+        }
+    }
+
+    /** @param address of the source's schema registry, with its credentials; empty to follow none */
+    public record Registry(String address) {
+        public Registry {
+            address = Objects.requireNonNullElse(address, "");
+        }
+
+        /** Without the credentials, for the audit log of a valid request. */
+        @Override
+        public String toString() {
+            return address.isBlank() ? "none" : RegistryAddress.parse(address).toString();
+        }
+    }
 
     public record Add(String link, Link.Selection selection) {}
 

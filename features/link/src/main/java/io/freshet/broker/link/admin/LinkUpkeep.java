@@ -2,6 +2,7 @@
 package io.freshet.broker.link.admin;
 
 import io.freshet.broker.link.context.LinkContext;
+import io.freshet.broker.link.schemas.SealedRegistries;
 import io.freshet.broker.link.source.KeyExchange;
 import io.freshet.broker.link.state.Link;
 import io.freshet.common.runtime.Threads;
@@ -51,6 +52,7 @@ final class LinkUpkeep implements AutoCloseable {
             hadLinks = !links.isEmpty();
             context.sources().retain(admin::isKnown);
             links.forEach(keys::fetch);
+            links.stream().map(SealedRegistries::envelope).forEach(keys::fetch);
             if (links.isEmpty() || !isReporter()) {
                 metrics.show(List.of());
             } else if (rounds++ % ROUNDS_PER_REPORT == 0) {

@@ -133,6 +133,15 @@ final class Commands {
             return result(true, "The topics are already finished.", selected.topics());
         }
         List<LinkedTopic> fed = topics.stream().filter(LinkedTopic::hasWayBack).toList();
+        // Their subjects are not followed afterwards, and the source's registry may have new versions since the switch.
+        if (!fed.isEmpty() && !request.accepted().contains(Gate.SCHEMAS)) {
+            GateResult schemas = gates.evaluateSchemas(selected.link(), fed, request);
+            if (schemas.status() == GateResult.Status.FAILED) {
+                String message =
+                        "Nothing was finished. To finish although schemas may be missing, add --accept schemas.";
+                return new CutoverResult(false, message, names(topics), List.of(schemas), List.of(), 0);
+            }
+        }
         String behind =
                 fed.isEmpty() || request.accepted().contains(Gate.WAY_BACK) ? "" : awaitFeed(selected.link(), fed);
         if (!behind.isEmpty()) {

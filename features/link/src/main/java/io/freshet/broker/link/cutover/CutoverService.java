@@ -5,6 +5,7 @@ import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.link.context.LinkContext;
 import io.freshet.broker.link.context.LinkPart;
 import io.freshet.broker.link.follow.GroupSync;
+import io.freshet.broker.link.schemas.SchemaFollowing;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
@@ -23,7 +24,7 @@ public final class CutoverService implements LinkPart, Cutover {
     private final Commands commands;
     private final Scheduler.Cancellable watch;
 
-    public CutoverService(LinkContext context, GroupSync groups) {
+    public CutoverService(LinkContext context, GroupSync groups, SchemaFollowing schemas) {
         FeatureContext.Services services = context.broker().services();
         Clock clock = services.clock();
         PhaseChanges changes = new PhaseChanges(
@@ -32,7 +33,7 @@ public final class CutoverService implements LinkPart, Cutover {
                 clock,
                 services.randomness());
         LiveClusters clusters = new LiveClusters(context, groups, calls);
-        commands = new Commands(changes, clusters, new Gates(new LiveChecks(context, clusters), clock), clock);
+        commands = new Commands(changes, clusters, new Gates(new LiveChecks(context, clusters, schemas), clock), clock);
         watch = services.scheduler().scheduleRepeatedly(WATCH_INTERVAL_MS, new Watchdog(changes, clock)::check);
     }
 

@@ -16,6 +16,7 @@ public enum Gate {
     DIRECT_WRITERS(false),
     ACCESS(true),
     CONTENT(false),
+    SCHEMAS(true),
     WAY_BACK(true);
 
     private final boolean acceptable;

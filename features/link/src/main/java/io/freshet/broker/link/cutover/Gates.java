@@ -37,10 +37,10 @@ final class Gates {
         Function<Gate, CompletableFuture<List<String>>> start = gate -> CompletableFuture.completedFuture(gate)
                 .thenCompose(same -> checks.findings(gate, link, topics, request.quietMs()));
         Map<Gate, GateResult> results = new EnumMap<>(Gate.class);
-        // The slowest gate is first, and direct writers are last, so that the results that change are recent.
+        // The slowest gates are first, and direct writers are last, so that the results that change are recent.
         List<EnumSet<Gate>> rounds = List.of(
-                EnumSet.of(Gate.CONTENT),
-                EnumSet.complementOf(EnumSet.of(Gate.CONTENT, Gate.DIRECT_WRITERS)),
+                EnumSet.of(Gate.CONTENT, Gate.SCHEMAS),
+                EnumSet.complementOf(EnumSet.of(Gate.CONTENT, Gate.SCHEMAS, Gate.DIRECT_WRITERS)),
                 EnumSet.of(Gate.DIRECT_WRITERS));
         for (EnumSet<Gate> round : rounds) {
             Deadline deadline = new Deadline(clock, round.contains(Gate.CONTENT) ? CONTENT_LIMIT_MS : LIMIT_MS);
@@ -49,6 +49,15 @@ final class Gates {
                     .forEach((gate, findings) -> results.put(gate, result(gate, findings, deadline, request)));
         }
         return List.copyOf(results.values());
+    }
+
+    /** Only the gate {@code schemas}, which also copies them. */
+    GateResult evaluateSchemas(Link link, List<LinkedTopic> topics, CutoverRequest request) {
+        return result(
+                Gate.SCHEMAS,
+                checks.findings(Gate.SCHEMAS, link, topics, request.quietMs()),
+                new Deadline(clock, CONTENT_LIMIT_MS),
+                request);
     }
 
     private static GateResult result(

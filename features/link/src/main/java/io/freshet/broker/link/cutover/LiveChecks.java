@@ -7,6 +7,7 @@ import io.freshet.broker.link.digest.Digests;
 import io.freshet.broker.link.follow.FollowStatus;
 import io.freshet.broker.link.follow.FollowStatuses;
 import io.freshet.broker.link.follow.GroupSync;
+import io.freshet.broker.link.schemas.SchemaFollowing;
 import io.freshet.broker.link.state.Link;
 import io.freshet.broker.link.state.LinkedTopic;
 import java.util.ArrayList;
@@ -34,8 +35,10 @@ import org.apache.kafka.common.resource.ResourceType;
 final class LiveChecks implements Gates.Checks {
     private final LinkContext context;
     private final LiveClusters clusters;
+    private final SchemaFollowing schemas;
 
-    LiveChecks(LinkContext context, LiveClusters clusters) {
+    LiveChecks(LinkContext context, LiveClusters clusters, SchemaFollowing schemas) {
+        this.schemas = schemas;
         this.context = context;
         this.clusters = clusters;
     }
@@ -61,6 +64,7 @@ final class LiveChecks implements Gates.Checks {
                 new Digests(context)
                         .compare(link.name(), names, Digests.Scope.SAMPLE)
                         .thenApply(LiveChecks::content);
+            case SCHEMAS -> schemas.check(link);
             case WAY_BACK ->
                 clusters.reports(link, names)
                         .thenCompose(reports -> clusters.read(link, source -> wayBack(source, reports, names)));

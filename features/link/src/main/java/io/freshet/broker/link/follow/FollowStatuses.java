@@ -34,7 +34,7 @@ public final class FollowStatuses {
     }
 
     /** The unfenced broker with the lowest ID, or -1. */
-    static int follower(FeatureContext broker) {
+    public static int follower(FeatureContext broker) {
         return broker.metadata().image().cluster().brokers().values().stream()
                 .filter(registration -> !registration.fenced())
                 .mapToInt(BrokerRegistration::id)

@@ -9,6 +9,7 @@ import java.util.Objects;
  *
  * @param sealedSettings the encrypted settings of clients of the source; empty if there are none
  * @param maxBytesPerSecond of copying, for the whole cluster; 0 means no limit
+ * @param registry the schema registry of the source
  * @param localProducerIdsEnd this cluster assigned the producer IDs below it before the link existed, so the source may use them too
  */
 public record Link(
@@ -18,9 +19,45 @@ public record Link(
         String sealedSettings,
         Selection selection,
         long maxBytesPerSecond,
-        long localProducerIdsEnd) {
+        long localProducerIdsEnd,
+        Registry registry) {
     /** A topic whose name begins with this is copied only by the link of the same name, whatever other links select. */
     public static final String REHEARSAL_PREFIX = "freshet-rehearsal-";
+
+    public Link {
+        // Older entries lack it.
+        registry = Objects.requireNonNullElse(registry, Registry.NONE);
+    }
+
+    /** Without a schema registry. */
+    public Link(
+            String name,
+            String bootstrap,
+            String sourceClusterId,
+            String sealedSettings,
+            Selection selection,
+            long maxBytesPerSecond,
+            long localProducerIdsEnd) {
+        this(
+                name,
+                bootstrap,
+                sourceClusterId,
+                sealedSettings,
+                selection,
+                maxBytesPerSecond,
+                localProducerIdsEnd,
+                Registry.NONE);
+    }
+
+    /**
+     * The address of a schema registry.
+     *
+     * @param url without credentials; empty if the link follows no registry
+     * @param sealedAddress the encrypted URL with its credentials; empty if there are none
+     */
+    public record Registry(String url, String sealedAddress) {
+        public static final Registry NONE = new Registry("", "");
+    }
 
     /**
      * What the link copies.
@@ -53,11 +90,32 @@ public record Link(
     }
 
     public Link withSelection(Selection next) {
-        return new Link(name, bootstrap, sourceClusterId, sealedSettings, next, maxBytesPerSecond, localProducerIdsEnd);
+        return new Link(
+                name,
+                bootstrap,
+                sourceClusterId,
+                sealedSettings,
+                next,
+                maxBytesPerSecond,
+                localProducerIdsEnd,
+                registry);
     }
 
     public Link withSealedSettings(String next) {
-        return new Link(name, bootstrap, sourceClusterId, next, selection, maxBytesPerSecond, localProducerIdsEnd);
+        return new Link(
+                name, bootstrap, sourceClusterId, next, selection, maxBytesPerSecond, localProducerIdsEnd, registry);
+    }
+
+    public Link withRegistry(Registry next) {
+        return new Link(
+                name,
+                bootstrap,
+                sourceClusterId,
+                sealedSettings,
+                selection,
+                maxBytesPerSecond,
+                localProducerIdsEnd,
+                next);
     }
 
     /** Without the settings. */

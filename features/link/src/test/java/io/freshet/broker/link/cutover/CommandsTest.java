@@ -110,6 +110,15 @@ class CommandsTest {
     }
 
     @Test
+    void missingSchemasMustBeAcceptedToFinish() {
+        FakeClusters fake = new FakeClusters(Phase.SWITCHED);
+        fake.findings.put(Gate.SCHEMAS, FakeClusters.done(List.of("The registry is down.")));
+        assertThat(fake.commands.finish(ALL).message()).contains("--accept schemas");
+        assertThat(fake.phases()).containsOnly(Phase.SWITCHED);
+        assertThat(fake.commands.finish(accepting(Gate.SCHEMAS)).succeeded()).isTrue();
+    }
+
+    @Test
     void aStoppedFeedPreventsAReturnAndMustBeAcceptedToFinish() {
         FakeClusters fake = new FakeClusters(Phase.SWITCHED);
         fake.reportOfB = (step, report) -> new Clusters.Report(1, 0, false, 20, 10, "Somebody wrote to the source");

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.cli.schemas;
+
+import io.freshet.broker.link.registry.RegistryApi;
+import io.freshet.broker.link.registry.RegistryApi.Call;
+import io.freshet.cli.http.HttpLogin;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.registry.RegistryService.Response;
+import io.freshet.common.table.RegistryAddress;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** How to reach the cluster's schema registry. */
+final class RegistryConnection {
+    private static final String ROOT = "/registry";
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            defaultValue = "localhost:8080",
+            description = "The HTTP listener of a broker, or its URL (default: ${DEFAULT-VALUE}).")
+    String http;
+
+    @Mixin
+    HttpLogin login;
+
+    @SuppressWarnings("NullAway.Init")
+    RegistryConnection() {}
+
+    RegistryApi open() {
+        String url = HttpLogin.url(http);
+        if (RegistryAddress.httpUrl(url)
+                .filter(uri -> uri.getRawUserInfo() == null)
+                .isEmpty()) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "--http must be HOST:PORT or an HTTP or HTTPS URL; specify credentials with --command-config");
+        }
+        String base = url.endsWith(ROOT) ? url : url + ROOT;
+        HttpClient client = login.client(Duration.ofSeconds(5));
+        return RegistryApi.own(call -> send(client, base, call));
+    }
+
+    private Response send(HttpClient client, String base, Call call) {
+        HttpRequest request = login.request(base, call.target())
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(TIMEOUT)
+                .header("Content-Type", "application/vnd.schemaregistry.v1+json")
+                .method(call.method(), HttpRequest.BodyPublishers.ofString(call.body()))
+                .build();
+        try {
+            HttpResponse<String> response =
+                    client.send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+            if (response.statusCode() == 401) {
+                throw new FreshetException(
+                        ErrorKind.DENIED,
+                        "The broker at " + base + " requires valid credentials; specify them with --command-config");
+            }
+            return new Response(response.statusCode(), response.body());
+        } catch (IOException e) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE,
+                    "No response from a broker at " + base + " (" + e
+                            + "); specify the host:port of its http.listener with --http. It is safe to retry",
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while waiting for " + base, e);
+        }
+    }
+}
