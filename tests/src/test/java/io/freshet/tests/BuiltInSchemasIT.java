@@ -133,9 +133,15 @@ class BuiltInSchemasIT {
         assertThat(server.text("/iceberg/v1/namespaces/topics/tables/orders"))
                 .contains("amount", "shared")
                 .doesNotContain("confidential");
-        assertThat(server.text("/api/topics/orders/records").replace("\\", ""))
-                .contains("{\"amount\":7}", "{\"amount\":9}", "{\"shared\":7}", "belongs to another topic")
-                .doesNotContain("confidential");
+
+        // With an authorizer, the console shows no records to anonymous users.
+        server.close();
+        server = SmallServer.start(
+                directory.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                server.text("/api/topics/orders/records").replace("\\", ""))
+                        .contains("{\"amount\":7}", "{\"amount\":9}", "{\"shared\":7}", "no schema with ID 999"));
 
         accepted(send("PUT", "/config/orders-value", "{\"compatibility\": \"NONE\"}"));
         HttpResponse<String> rejected = register("orders-value", order("amount", "boolean"));
