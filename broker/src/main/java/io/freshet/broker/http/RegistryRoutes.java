@@ -22,6 +22,7 @@ public final class RegistryRoutes {
 
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PUT", "DELETE");
     private static final Set<String> PROBES = Set.of("/livez", "/readyz");
+    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
     private volatile Handler handler;
 
@@ -72,14 +73,17 @@ public final class RegistryRoutes {
                         METHODS,
                         template,
                         Permission.AUTHENTICATED,
-                        call -> handler.handle(call, path(call, rootSegments)));
+                        call -> handler.handle(call, path(call.request().segments(), rootSegments)));
     }
 
     /** Some clients append their paths to a URL that already ends with a slash. */
-    private static List<String> path(HttpCall call, int rootSegments) {
-        return call.request().segments().stream()
-                .skip(rootSegments)
-                .dropWhile(String::isEmpty)
-                .toList();
+    static List<String> path(List<String> segments, int rootSegments) {
+        // Decoding replaces invalid bytes, which would turn different names into one subject.
+        if (segments.stream().anyMatch(segment -> segment.indexOf(REPLACEMENT_CHARACTER) >= 0)) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "The path is not valid UTF-8; percent-encode the subject in UTF-8, or use only ASCII characters in its name");
+        }
+        return segments.stream().skip(rootSegments).dropWhile(String::isEmpty).toList();
     }
 }

@@ -3,6 +3,7 @@ package io.freshet.broker.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
@@ -12,7 +13,9 @@ import io.freshet.console.HealthSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URLDecoder;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -48,6 +51,20 @@ class RegistryRoutesTest {
                 assertThat(send(own, "GET /livez", "Host: localhost")).contains(" 200 ", "text/plain");
             }
         }
+    }
+
+    @Test
+    void aPathThatIsNotUtf8IsRejected() {
+        assertThat(RegistryRoutes.path(segments("/registry/subjects/gr%C3%B6%C3%9Fe"), 1))
+                .containsExactly("subjects", "größe");
+        assertThatThrownBy(() -> RegistryRoutes.path(segments("/registry/subjects/gr%F6%DFe"), 1))
+                .hasMessageContaining("not valid UTF-8");
+    }
+
+    private static List<String> segments(String path) {
+        return Stream.of(path.substring(1).split("/"))
+                .map(segment -> URLDecoder.decode(segment, UTF_8))
+                .toList();
     }
 
     private static void assertErrors(ConsoleServer server, String root) throws IOException {
