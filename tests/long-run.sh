@@ -5,6 +5,7 @@
 #   system      the system tests that are marked @LongRun
 #   sources     migrations from the Kafka releases in RELEASES (3.9.1); the part system covers 2.1.1
 #   ecosystem   Connect, Debezium, Flink, MirrorMaker, Spark and Spring against three brokers
+#   registry    other projects' schema registry clients and their tests against three brokers
 #   kafka       all of Kafka's tests that apply to Freshet
 #   seeds       random seeds of all simulations, or of the one in KIND (such as zones), for MINUTES (30) minutes
 #   kills       KILLS (100) rounds of kill -9 in each test that has such a loop
@@ -12,7 +13,7 @@
 #   fuzz        malformed requests with a random seed, and every amplified request against a small heap
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
-all=(system sources ecosystem kafka seeds kills faults fuzz)
+all=(system sources ecosystem registry kafka seeds kills faults fuzz)
 minutes=${MINUTES:-30}
 kills=${KILLS:-100}
 
@@ -30,6 +31,7 @@ run_sources() {
   done
 }
 run_ecosystem() { tests/ecosystem/run.sh; }
+run_registry() { tests/registry/run.sh; }
 run_kafka() { tests/oracle/run.sh; }
 run_seeds() { bin/freshet-sim --kind "${KIND:-all}" --minutes "$minutes"; }
 run_faults() { bin/freshet-check --brokers 5 --seconds $((minutes * 60)); }
