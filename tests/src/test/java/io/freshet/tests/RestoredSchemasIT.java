@@ -69,6 +69,14 @@ class RestoredSchemasIT {
         copy(oldWal, bucket.resolve("wal"));
 
         storage(0, "restore", "--config", config("restored"), "--assume-stopped");
+        Path log = bucket.resolve(RegistryObjects.PREFIX);
+        Path aside = Files.move(log, directory.resolve("aside"));
+        try (SmallServer server = start("restored")) {
+            assertThat(send(server, 200, "GET", "/subjects", ""))
+                    .as("the mirror alone")
+                    .isEqualTo("[\"first\"]");
+        }
+        Files.move(aside, log);
 
         try (SmallServer server = start("restored")) {
             requireEverySchema(server);
