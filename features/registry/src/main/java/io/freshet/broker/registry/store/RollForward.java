@@ -11,6 +11,7 @@ import io.freshet.objectstore.ObjectStore.ObjectStat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -124,7 +125,7 @@ final class RollForward {
             if (read.isCompletedExceptionally() && !commits.isEmpty()) {
                 break;
             }
-            commits.add(read.join());
+            commits.add(Objects.requireNonNull(read.getNow(null)));
         }
         return commits;
     }
