@@ -1,54 +1,161 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.schema.protobuf;
 
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import io.freshet.common.FreshetException;
+import io.freshet.schema.Invalid;
 import io.freshet.schema.RegisteredSchema.Reference;
+import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** A linked .proto file, as a registry stores it. */
+/** A valid .proto file with everything but its comments, linked to its references, as a registry needs it. Thread-safe. */
 public final class ProtobufDefinition {
-    private final String text;
+    /** Neither a text nor the identity has a file name. */
+    private static final String NAME = "default";
+
+    /** Qualified names can make a text much longer than its descriptor. */
+    private static final int MAX_PRINTED_LENGTH = 1 << 20;
+
+    /** Complete once the constructor has linked the file. */
+    private final ProtobufImports imports;
+
     private final FileDescriptor file;
+    private final ProtobufExtensions extensions;
+    private final String identity;
 
-    private ProtobufDefinition(String text, FileDescriptor file) {
+    /** For a descriptor, null until it is needed. */
+    private volatile @Nullable String text;
+
+    private ProtobufDefinition(ProtobufImports imports, FileDescriptorProto proto, @Nullable String text) {
+        this.imports = imports;
         this.text = text;
-        this.file = file;
+        file = imports.link(proto);
+        ProtobufRules.check(file);
+        extensions = new ProtobufExtensions(file);
+        identity = ProtobufPrinter.identity(file, extensions);
     }
 
+    /**
+     * Fails with INVALID if the schema is invalid or exceeds a limit.
+     *
+     * @param text a .proto file, or its descriptor in Base64
+     * @param references each after those that it imports
+     */
     public static ProtobufDefinition parse(String text, List<Reference> references) {
-        ProtobufImports imports = new ProtobufImports();
-        references.forEach(reference -> imports.add(reference.name(), reference.text()));
-        return new ProtobufDefinition(text, imports.add("default", text));
+        ProtobufImports imports = ProtobufImports.strict();
+        ProtobufSize size = new ProtobufSize();
+        for (Reference reference : references) {
+            if (!reference.name().equals(ProtobufImports.OPTIONS_FILE)) {
+                orInvalid(
+                        "The reference " + reference.name(),
+                        () -> imports.add(
+                                read(reference.name(), reference.text(), new ProtobufOptionValues(null), size)));
+            }
+        }
+        return orInvalid("The Protobuf schema", () -> parse(text, imports, size));
     }
 
+    private static ProtobufDefinition parse(String text, ProtobufImports imports, ProtobufSize size) {
+        ProtobufOptionValues options = new ProtobufOptionValues(null);
+        FileDescriptorProto proto = read(NAME, text, options, size);
+        if (options.skippedCustomOptions()) {
+            // A file may define the options that it uses.
+            ProtobufExtensions defined = new ProtobufExtensions(imports.link(proto));
+            proto = ProtobufSource.parseFully(NAME, text, new ProtobufOptionValues(defined));
+        }
+        return new ProtobufDefinition(imports, proto, ProtobufSource.isDescriptor(text) ? null : text);
+    }
+
+    private static FileDescriptorProto read(String name, String text, ProtobufOptionValues options, ProtobufSize size) {
+        if (text.isBlank()) {
+            throw new IllegalArgumentException("it is empty");
+        }
+        size.count(text);
+        FileDescriptorProto proto = ProtobufSource.parseFully(name, text, options);
+        size.count(proto);
+        ProtobufRules.checkHeader(proto);
+        return proto;
+    }
+
+    /** Both libraries report some malformed input with arbitrary unchecked exceptions. */
+    private static <T> T orInvalid(String subject, Supplier<T> work) {
+        try {
+            return work.get();
+        } catch (UncheckedIOException | FreshetException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw Invalid.because(subject + " is invalid: " + e.getMessage());
+        }
+    }
+
+    /** The nested messages other than the entries of maps and the types of groups. */
     public static List<Descriptor> declaredTypes(Descriptor message) {
-        return message.getNestedTypes().stream().filter(type -> !type.getOptions().getMapEntry()).toList();
+        return ProtobufShapes.declaredTypes(message);
     }
 
+    /** The text as it was given, or printed from a descriptor. A descriptor that no text can reproduce stays in Base64. */
     public String text() {
-        return text;
+        String known = text;
+        if (known == null) {
+            known = printed();
+            text = known;
+        }
+        return known;
     }
 
+    private String printed() {
+        try {
+            String printed = ProtobufPrinter.text(file, extensions);
+            ProtobufDefinition again = parse(printed, imports, new ProtobufSize());
+            boolean isSame = again.identity.equals(identity)
+                    && haveSameIndexes(file.getMessageTypes(), again.file.getMessageTypes());
+            return isSame && printed.length() <= MAX_PRINTED_LENGTH ? printed : serialized();
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            // For example, an option has no definition, or a group has nested types, which Wire cannot parse.
+            return serialized();
+        }
+    }
+
+    private static boolean haveSameIndexes(List<Descriptor> these, List<Descriptor> those) {
+        for (int i = 0; i < these.size(); i++) {
+            if (these.get(i).getIndex() != those.get(i).getIndex()
+                    || !haveSameIndexes(declaredTypes(these.get(i)), declaredTypes(those.get(i)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The descriptor in Base64. */
     public String serialized() {
-        return Base64.getEncoder().encodeToString(file.toProto().toByteArray());
+        return Base64.getEncoder()
+                .encodeToString(ProtobufDescriptors.resolved(file).toByteArray());
     }
 
+    /** Equal for texts and descriptors that differ only in layout, comments, the order of options and the spelling of names and values. */
     public String identity() {
-        return serialized();
+        return identity;
     }
 
+    /** With imports, fields, enum values, extensions and reserved ranges sorted, and without comments. */
     public ProtobufDefinition normalized() {
-        return this;
+        return orInvalid(
+                "The Protobuf schema", () -> new ProtobufDefinition(imports, ProtobufDescriptors.sorted(file), null));
     }
 
+    /** The file whose messages the index of a record counts. */
     public FileDescriptor indexedFile() {
-        return file;
+        return ProtobufMessages.indexedFile(file);
     }
 
+    /** The fields of a message, followed by its extensions in this schema. */
     public List<FieldDescriptor> fields(Descriptor message) {
-        return message.getFields();
+        return extensions.fields(message);
     }
 }

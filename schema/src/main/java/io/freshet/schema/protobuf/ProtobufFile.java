@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
 import kotlin.ranges.IntRange;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a parsed .proto file to a descriptor. Services, defaults and most options are omitted, since they do not affect the data. */
+/** Converts a parsed .proto file to a descriptor. {@link ProtobufDetails} adds what does not affect the data. */
 final class ProtobufFile {
     private static final Pattern MAP = Pattern.compile("map<\\s*([^,\\s]+)\\s*,\\s*([^>\\s]+)\\s*>");
     private static final Pattern OPTIONS = Pattern.compile("\\.?google\\.protobuf\\.\\w+Options");
@@ -59,9 +59,10 @@ final class ProtobufFile {
         if (parsed.getPackageName() != null) {
             file.setPackage(parsed.getPackageName());
         }
-        file.addAllDependency(parsed.getImports()).addAllDependency(parsed.getWeakImports());
+        parsed.getImports().forEach(imported -> file.addDependency(ProtobufTokens.string(imported)));
+        parsed.getWeakImports().forEach(imported -> file.addDependency(ProtobufTokens.string(imported)));
         for (String imported : parsed.getPublicImports()) {
-            file.addPublicDependency(file.getDependencyCount()).addDependency(imported);
+            file.addPublicDependency(file.getDependencyCount()).addDependency(ProtobufTokens.string(imported));
         }
         for (TypeElement type : parsed.getTypes()) {
             if (type instanceof MessageElement message) {
@@ -125,13 +126,18 @@ final class ProtobufFile {
         for (ExtendElement declaration : declarations) {
             if (!OPTIONS.matcher(declaration.getName()).matches()) {
                 for (FieldElement field : declaration.getFields()) {
-                    extensions.add(typed(named(field), field.getType())
-                            .setExtendee(declaration.getName())
+                    extensions.add(extension(declaration, field)
+                            .setOptions(options(field))
                             .build());
                 }
             }
         }
         return extensions;
+    }
+
+    /** Without its options. */
+    static FieldDescriptorProto.Builder extension(ExtendElement declaration, FieldElement field) {
+        return typed(named(field), field.getType()).setExtendee(declaration.getName());
     }
 
     private FieldDescriptorProto.Builder group(GroupElement parsed, DescriptorProto.Builder message) {
@@ -149,7 +155,7 @@ final class ProtobufFile {
     private FieldDescriptorProto.Builder field(FieldElement parsed, DescriptorProto.Builder message) {
         Matcher map = MAP.matcher(parsed.getType());
         if (!map.matches()) {
-            return typed(named(parsed), parsed.getType());
+            return typed(named(parsed), parsed.getType()).setOptions(options(parsed));
         }
         String entry = entryName(parsed.getName());
         message.addNestedType(DescriptorProto.newBuilder()
@@ -158,21 +164,25 @@ final class ProtobufFile {
                 .addField(entryField("key", 1, map.group(1)))
                 .addField(entryField("value", 2, map.group(2))));
         return named(parsed)
+                .setOptions(options(parsed))
                 .setTypeName(entry)
                 .setType(FieldDescriptorProto.Type.TYPE_MESSAGE)
                 .setLabel(Label.LABEL_REPEATED);
     }
 
-    private FieldDescriptorProto.Builder named(FieldElement parsed) {
+    private FieldOptions.Builder options(FieldElement parsed) {
         FieldOptions.Builder options = ProtobufOptions.ofField(parsed.getOptions());
         if (hasFeatures) {
             options.setFeatures(ProtobufOptions.features(parsed.getOptions()));
         }
+        return options;
+    }
+
+    private static FieldDescriptorProto.Builder named(FieldElement parsed) {
         return FieldDescriptorProto.newBuilder()
                 .setName(parsed.getName())
                 .setNumber(parsed.getTag())
-                .setLabel(label(parsed.getLabel()))
-                .setOptions(options);
+                .setLabel(label(parsed.getLabel()));
     }
 
     private static FieldDescriptorProto.Builder entryField(String name, int number, String type) {
@@ -187,7 +197,7 @@ final class ProtobufFile {
     }
 
     /** The compiler names the entries of {@code unit_prices} UnitPricesEntry. */
-    private static String entryName(String field) {
+    static String entryName(String field) {
         StringBuilder name = new StringBuilder();
         for (String word : field.split("_")) {
             if (!word.isEmpty()) {

@@ -10,11 +10,13 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DurationProto;
 import com.google.protobuf.EmptyProto;
 import com.google.protobuf.FieldMaskProto;
+import com.google.protobuf.JavaFeaturesProto;
 import com.google.protobuf.SourceContextProto;
 import com.google.protobuf.StructProto;
 import com.google.protobuf.TimestampProto;
 import com.google.protobuf.TypeProto;
 import com.google.protobuf.WrappersProto;
+import io.freshet.common.FreshetException;
 import io.freshet.schema.Invalid;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Links the files of one schema. Serializers do not register the files of Google and Confluent, so those are built in. */
 final class ProtobufImports {
+    static final String OPTIONS_FILE = "google/protobuf/descriptor.proto";
+
     private static final List<FileDescriptor> COMPILED = List.of(
             AnyProto.getDescriptor(),
             ApiProto.getDescriptor(),
@@ -39,6 +43,7 @@ final class ProtobufImports {
             DurationProto.getDescriptor(),
             EmptyProto.getDescriptor(),
             FieldMaskProto.getDescriptor(),
+            JavaFeaturesProto.getDescriptor(),
             SourceContextProto.getDescriptor(),
             StructProto.getDescriptor(),
             TimestampProto.getDescriptor(),
@@ -48,45 +53,87 @@ final class ProtobufImports {
     /** Resources of the library proto-google-common-protos. */
     private static final Pattern COMMON = Pattern.compile("google/(type|api|rpc)/[a-z_/]{1,100}\\.proto");
 
-    /** Only what determines the encoding of values. */
+    private static final String DECIMAL = "syntax = 'proto3'; package confluent.type;"
+            + " message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }";
+
+    /** Only what determines the encoding of values and options. The Python client has its own name for the file of decimals. */
     private static final Map<String, String> CONFLUENT = Map.of(
             "confluent/meta.proto",
-            "syntax = 'proto3'; package confluent;"
-                    + " message Meta { string doc = 1; map<string, string> params = 2; repeated string tags = 3; }",
+            "syntax = 'proto3'; package confluent; import 'google/protobuf/descriptor.proto';"
+                    + " message Meta { string doc = 1; map<string, string> params = 2; repeated string tags = 3; }"
+                    + " extend google.protobuf.FileOptions { Meta file_meta = 1088; }"
+                    + " extend google.protobuf.MessageOptions { Meta message_meta = 1088; }"
+                    + " extend google.protobuf.FieldOptions { Meta field_meta = 1088; }"
+                    + " extend google.protobuf.EnumOptions { Meta enum_meta = 1088; }"
+                    + " extend google.protobuf.EnumValueOptions { Meta enum_value_meta = 1088; }",
             "confluent/type/decimal.proto",
-            "syntax = 'proto3'; package confluent.type;"
-                    + " message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }");
+            DECIMAL,
+            "confluent/types/decimal.proto",
+            DECIMAL);
 
     private final Map<String, FileDescriptor> files = new HashMap<>();
     private final Set<String> missing = new TreeSet<>();
+    private final boolean isStrict;
 
-    ProtobufImports() {
+    private ProtobufImports(boolean isStrict) {
+        this.isStrict = isStrict;
         COMPILED.forEach(file -> files.put(file.getName(), file));
     }
 
-    /** Adds a file whose imports are built in or were added before. Types that cannot be resolved become placeholders. */
+    /** For decoding: files contain only what affects the data, and types that cannot be resolved become placeholders. */
+    static ProtobufImports lenient() {
+        return new ProtobufImports(false);
+    }
+
+    /** For registering: files keep the definitions of custom options, and all imports and types must exist. */
+    static ProtobufImports strict() {
+        return new ProtobufImports(true);
+    }
+
+    /** Adds a file whose imports are built in or were added before. */
     FileDescriptor add(String name, String text) {
         try {
-            FileDescriptorProto parsed = ProtobufSource.parse(name, text);
-            List<FileDescriptor> imports = new ArrayList<>();
-            for (String imported : parsed.getDependencyList()) {
-                FileDescriptor file = find(imported);
-                if (file == null) {
-                    missing.add(imported);
-                } else {
-                    imports.add(file);
-                }
-            }
-            FileDescriptor file = FileDescriptor.buildFrom(parsed, imports.toArray(FileDescriptor[]::new), true);
-            files.put(name, file);
-            return file;
-        } catch (UncheckedIOException e) {
+            return add(parse(name, text));
+        } catch (UncheckedIOException | FreshetException e) {
             throw e;
-        } catch (DescriptorValidationException | RuntimeException e) {
+        } catch (RuntimeException e) {
             // Both libraries report some malformed input with arbitrary unchecked exceptions.
             throw Invalid.because("The schema cannot be parsed: " + e.getMessage()
                     + (missing.isEmpty() ? "" : "; these imports are missing: " + String.join(", ", missing)));
         }
+    }
+
+    FileDescriptor add(FileDescriptorProto parsed) {
+        FileDescriptor file = link(parsed);
+        files.put(parsed.getName(), file);
+        return file;
+    }
+
+    /** Links a file without adding it. Throws IllegalArgumentException if it is invalid. */
+    FileDescriptor link(FileDescriptorProto parsed) {
+        List<FileDescriptor> imports = new ArrayList<>();
+        for (String imported : parsed.getDependencyList()) {
+            FileDescriptor file = find(imported);
+            if (file != null) {
+                imports.add(file);
+            } else if (isStrict) {
+                throw new IllegalArgumentException("the import \"" + imported
+                        + "\" is not built in; register that file and add a reference with this name");
+            } else {
+                missing.add(imported);
+            }
+        }
+        try {
+            return FileDescriptor.buildFrom(parsed, imports.toArray(FileDescriptor[]::new), !isStrict);
+        } catch (DescriptorValidationException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private FileDescriptorProto parse(String name, String text) {
+        return isStrict
+                ? ProtobufSource.parseFully(name, text, new ProtobufOptionValues(null))
+                : ProtobufSource.parse(name, text);
     }
 
     Collection<FileDescriptor> files() {

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The messages of a registered schema. Thread-safe. */
 public final class ProtobufMessages {
-    private static final String OPTIONS_FILE = "google/protobuf/descriptor.proto";
-
     private final FileDescriptor file;
     private final boolean hasIndex;
     private final List<String> missingImports;
@@ -41,24 +39,29 @@ public final class ProtobufMessages {
      * @param hasIndex whether values begin with the index of their message in the schema
      */
     public static ProtobufMessages of(RegisteredSchema schema, boolean hasIndex) {
-        ProtobufImports imports = new ProtobufImports();
+        ProtobufImports imports = ProtobufImports.lenient();
         for (Reference reference : schema.references()) {
-            if (!reference.name().equals(OPTIONS_FILE)) {
+            if (!reference.name().equals(ProtobufImports.OPTIONS_FILE)) {
                 imports.add(reference.name(), reference.text());
             }
         }
-        FileDescriptor file = imports.add("schema.proto", schema.text());
-        // If a schema only re-exports another file, the index counts the messages of that file.
+        return new ProtobufMessages(indexedFile(imports.add("schema.proto", schema.text())), hasIndex, imports);
+    }
+
+    /** If a schema only re-exports another file, the index counts the messages of that file. */
+    static FileDescriptor indexedFile(FileDescriptor schema) {
+        FileDescriptor file = schema;
         while (file.getMessageTypes().isEmpty() && file.getPublicDependencies().size() == 1) {
             file = file.getPublicDependencies().get(0);
         }
-        return new ProtobufMessages(file, hasIndex, imports);
+        return file;
     }
 
     private void addExtensions(List<FieldDescriptor> declared, List<Descriptor> scopes) {
         for (FieldDescriptor extension : declared) {
             Descriptor extended = extension.getContainingType();
-            if (extended.getFile().getName().equals(OPTIONS_FILE) || field(extended, extension.getNumber()) != null) {
+            if (extended.getFile().getName().equals(ProtobufImports.OPTIONS_FILE)
+                    || field(extended, extension.getNumber()) != null) {
                 continue;
             }
             if (extension.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {

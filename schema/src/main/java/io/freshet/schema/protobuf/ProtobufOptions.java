@@ -119,7 +119,7 @@ public final class ProtobufOptions {
     private static ByteString text(Map<?, ?> entry, String name) {
         List<Object> found = new ArrayList<>();
         collect("", entry, "." + name, found);
-        return ByteString.copyFromUtf8(found.isEmpty() ? "" : found.get(0).toString());
+        return ProtobufTokens.bytes(found.isEmpty() ? "" : found.get(0).toString());
     }
 
     /** The values at a dotted path, whether they are written {@code a.b = 1}, {@code (a).b = 1} or {@code a = {b: [1]}}. */

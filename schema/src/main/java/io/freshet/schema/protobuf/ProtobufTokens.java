@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.schema.protobuf;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.Edition;
+import com.google.protobuf.TextFormat;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares the text of a .proto file for Wire's parser, which lacks parts of the grammar and has no limits. Lines keep their numbers.
+ * Each character of a string literal in the result is one byte; see {@link #bytes}.
+ */
+final class ProtobufTokens {
+    private static final Pattern OCTAL = Pattern.compile("-?0[0-7]{1,22}");
+    private static final Pattern UNICODE = Pattern.compile(
+            "\\\\u([dD][89abAB]\\p{XDigit}{2})\\\\u(\\p{XDigit}{4})|\\\\u(\\p{XDigit}{4})|\\\\U(000\\p{XDigit}{5}|0010\\p{XDigit}{4})");
+
+    private final String text;
+    private final StringBuilder out = new StringBuilder();
+    private int at;
+    private int depth;
+    private int topLevelBlocks;
+    private @Nullable Edition edition;
+
+    /** The first word of the current statement, and the number of its words so far. */
+    private String keyword = "";
+
+    private int words;
+    private boolean quotesWords;
+    private int extendDepth = -1;
+    private boolean extendsWithGroup;
+
+    /** Throws IllegalArgumentException past a limit. */
+    ProtobufTokens(String text) {
+        this.text = text;
+        at = text.startsWith("\uFEFF") ? 1 : 0;
+        while (at < text.length()) {
+            next();
+        }
+    }
+
+    /** The value of a string literal that Wire parsed from {@link #prepared}. */
+    static ByteString bytes(String literal) {
+        return ByteString.copyFrom(literal, StandardCharsets.ISO_8859_1);
+    }
+
+    static String string(String literal) {
+        return bytes(literal).toStringUtf8();
+    }
+
+    String prepared() {
+        return out.toString();
+    }
+
+    /** Null for proto2 and proto3. */
+    @Nullable
+    Edition edition() {
+        return edition;
+    }
+
+    /** Wire compares each top-level declaration with all earlier ones. */
+    int topLevelBlocks() {
+        return topLevelBlocks;
+    }
+
+    /** Wire drops a group that is an extension. */
+    boolean extendsWithGroup() {
+        return extendsWithGroup;
+    }
+
+    private void next() {
+        char c = text.charAt(at);
+        if (text.startsWith("//", at)) {
+            int end = text.indexOf('\n', at);
+            blank(end < 0 ? text.length() : end);
+        } else if (text.startsWith("/*", at)) {
+            int end = text.indexOf("*/", at + 2);
+            if (end < 0) {
+                throw new IllegalArgumentException("it has an unterminated comment");
+            }
+            blank(end + 2);
+        } else if (c == '"' || c == '\'') {
+            literal(c);
+        } else if (isInWord(c)) {
+            word();
+        } else {
+            symbol(c);
+        }
+    }
+
+    /** Wire needs quadratic time for consecutive comments. */
+    private void blank(int end) {
+        for (; at < end; at++) {
+            out.append(text.charAt(at) == '\n' ? '\n' : ' ');
+        }
+    }
+
+    private void symbol(char c) {
+        if (c == '{') {
+            topLevelBlocks += depth == 0 ? 1 : 0;
+            extendDepth = keyword.equals("extend") && words == 2 ? depth + 1 : extendDepth;
+        }
+        depth = Math.max(0, depth + ("{[(<".indexOf(c) >= 0 ? 1 : "}])>".indexOf(c) >= 0 ? -1 : 0));
+        if (depth > ProtobufSource.MAX_DEPTH) {
+            throw new IllegalArgumentException("it is nested more than " + ProtobufSource.MAX_DEPTH + " levels deep");
+        }
+        extendDepth = depth < extendDepth ? -1 : extendDepth;
+        if (c == ';' || c == '{' || c == '}') {
+            keyword = "";
+            words = 0;
+            quotesWords = false;
+        }
+        out.append(c);
+        at++;
+    }
+
+    private void word() {
+        int start = at;
+        boolean isNumber = "0123456789-.".indexOf(text.charAt(at)) >= 0;
+        while (at < text.length() && (isInWord(text.charAt(at)) || (isNumber && isSignOfExponent()))) {
+            at++;
+        }
+        if (at - start > ProtobufSource.MAX_NAME_LENGTH) {
+            throw ProtobufSource.longName();
+        }
+        String word = text.substring(start, at).replace("+", "");
+        keyword = ++words == 1 ? word : keyword;
+        if (words == 2) {
+            extendsWithGroup |= depth == extendDepth && word.equals("group");
+            quotesWords = edition != null && keyword.equals("reserved") && !isNumber;
+            if (edition != null && isOfEdition2024(keyword + " " + word)) {
+                throw new IllegalArgumentException(ProtobufSource.EDITION_2024_KEYWORDS);
+            }
+        }
+        if (quotesWords) {
+            out.append('"').append(word).append('"');
+        } else if (depth == 0 && words == 1 && word.equals("edition")) {
+            // Wire rejects editions. Their grammar is that of proto3, since features are options.
+            out.append("syntax ");
+        } else if (isNumber && OCTAL.matcher(word).matches()) {
+            out.append(new BigInteger(word, 8));
+        } else if (word.endsWith(".") && text.startsWith("(", at)) {
+            out.append(word, 0, word.length() - 1).append(" .");
+        } else {
+            out.append(word);
+        }
+    }
+
+    private static boolean isOfEdition2024(String start) {
+        return switch (start) {
+            case "export message", "export enum", "local message", "local enum", "import option" -> true;
+            default -> false;
+        };
+    }
+
+    private boolean isSignOfExponent() {
+        return text.charAt(at) == '+' && Character.toLowerCase(text.charAt(at - 1)) == 'e';
+    }
+
+    private static boolean isInWord(char c) {
+        return Character.isLetterOrDigit(c) || c == '_' || c == '.' || c == '-';
+    }
+
+    private void literal(char quote) {
+        StringBuilder value = new StringBuilder();
+        Matcher escape = UNICODE.matcher(text);
+        at++;
+        while (at < text.length() && text.charAt(at) != quote) {
+            if (text.charAt(at) != '\\') {
+                value.append(text.charAt(at++));
+            } else if (escape.region(at, text.length()).lookingAt()) {
+                value.append(TextFormat.escapeBytes(ByteString.copyFromUtf8(character(escape))));
+                at = escape.end();
+            } else {
+                int end = Math.min(at + 2, text.length());
+                value.append(text, at, end);
+                at = end;
+            }
+        }
+        if (at++ == text.length()) {
+            throw new IllegalArgumentException("it has an unterminated string");
+        }
+        String content = ByteString.copyFromUtf8(value.toString()).toString(StandardCharsets.ISO_8859_1);
+        if (depth == 0 && keyword.equals("edition")) {
+            edition = switch (content) {
+                case "2023" -> Edition.EDITION_2023;
+                case "2024" -> Edition.EDITION_2024;
+                default -> throw new IllegalArgumentException("its edition is not 2023 or 2024");
+            };
+            content = "proto3";
+        }
+        out.append(quote).append(content).append(quote);
+    }
+
+    private static String character(Matcher escape) {
+        StringBuilder character = new StringBuilder();
+        for (int group = 1; group <= escape.groupCount(); group++) {
+            if (escape.group(group) != null) {
+                character.appendCodePoint(Integer.parseInt(escape.group(group), 16));
+            }
+        }
+        return character.toString();
+    }
+}
