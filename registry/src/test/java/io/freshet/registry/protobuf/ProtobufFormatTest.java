@@ -354,6 +354,7 @@ class ProtobufFormatTest {
         assertRejected("message M {".repeat(50_000), "levels deep");
         assertRejected("message " + "M".repeat(2000) + " {}", "1024 characters");
         assertRejected(repeated(10_001, i -> "message M" + i + " {}"), "10000 messages");
+        assertRejected("message M { optional int64 a = 1 [default = '" + "9".repeat(900_000) + "']; }", "too long");
         assertRejected(" ".repeat(4 << 20) + "message M {}", "4194304 characters");
         assertRejected(
                 PROTO3 + "package " + "p".repeat(1000) + "; message M {"
@@ -361,6 +362,17 @@ class ProtobufFormatTest {
                 "fully qualified names");
         assertThat(parse("//c\n".repeat(250_000) + "message M {}").identity())
                 .isEqualTo(parse("message M {}").identity());
+    }
+
+    @Test
+    void aLargeFileKeepsItsHeaderAndItsLineNumbers() {
+        String messages = PROTO3 + "package p;\n" + repeated(100, i -> "message M" + i + " { int32 a = 1; }\n");
+
+        assertThat(parse(messages + "import 'google/type/date.proto'; message Last { M0 a = 1; }")
+                        .identity())
+                .containsSubsequence("package p;", "date.proto", "message M0", "message M99", ".p.M0 a = 1;");
+        assertRejected(messages + "message Last { int32 a = x; }", ":102:");
+        assertRejected(messages + "message M0 {}", "already defined");
     }
 
     @Test

@@ -22,6 +22,8 @@ public final class ProtobufDefinition {
     /** Qualified names can make a text much longer than its descriptor. */
     private static final int MAX_PRINTED_LENGTH = 1 << 20;
 
+    private static final int MAX_REASON_LENGTH = 4096;
+
     /** Complete once the constructor has linked the file. */
     private final ProtobufImports imports;
 
@@ -90,7 +92,9 @@ public final class ProtobufDefinition {
         } catch (UncheckedIOException | FreshetException e) {
             throw e;
         } catch (RuntimeException e) {
-            throw Invalid.because(subject + " is invalid: " + e.getMessage());
+            String reason = String.valueOf(e.getMessage());
+            throw Invalid.because(
+                    subject + " is invalid: " + reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH)));
         }
     }
 

@@ -18,10 +18,6 @@ final class ProtobufSize {
     private int members;
     private int imports;
 
-    static void requireFewTypes(int types) {
-        require(types, MAX_TYPES, "messages, enums and services");
-    }
-
     /** Call it before parsing. */
     void count(String text) {
         length += text.length();
@@ -35,7 +31,7 @@ final class ProtobufSize {
         members += file.getExtensionCount();
         file.getServiceList().forEach(service -> members += service.getMethodCount());
         count(file.getMessageTypeList(), file.getEnumTypeList());
-        requireFewTypes(types);
+        require(types, MAX_TYPES, "messages, enums and services");
         require(members, MAX_MEMBERS, "fields, enum values and methods");
         require(imports, MAX_IMPORTS, "imports");
     }

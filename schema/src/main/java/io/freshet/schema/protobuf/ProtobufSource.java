@@ -5,9 +5,7 @@ import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
-import com.squareup.wire.schema.internal.parser.ProtoParser;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -38,7 +36,7 @@ final class ProtobufSource {
             return named(name, fromBase64(text));
         }
         ProtobufTokens tokens = new ProtobufTokens(text);
-        return named(name, ProtobufFile.of(elements(name, tokens), tokens.edition()));
+        return named(name, ProtobufFile.of(ProtobufElements.parse(name, tokens), tokens.edition()));
     }
 
     /** Everything but comments. Throws the unchecked exceptions of the parsers. */
@@ -53,16 +51,12 @@ final class ProtobufSource {
             return named(name, file.toBuilder().clearSourceCodeInfo().build());
         }
         ProtobufTokens tokens = new ProtobufTokens(text);
-        ProtobufSize.requireFewTypes(tokens.topLevelBlocks());
         if (tokens.extendsWithGroup()) {
             throw new IllegalArgumentException(GROUP_EXTENSION);
         }
-        ProtoFileElement parsed = elements(name, tokens);
-        return ProtobufDetails.add(parsed, named(name, ProtobufFile.of(parsed, tokens.edition())), options);
-    }
-
-    private static ProtoFileElement elements(String name, ProtobufTokens tokens) {
-        return ProtoParser.Companion.parse(Location.get(name), tokens.prepared());
+        ProtoFileElement parsed = ProtobufElements.parse(name, tokens);
+        return named(
+                name, ProtobufDetails.add(parsed, named(name, ProtobufFile.of(parsed, tokens.edition())), options));
     }
 
     private static FileDescriptorProto named(String name, FileDescriptorProto file) {
@@ -86,12 +80,19 @@ final class ProtobufSource {
         for (FieldDescriptorProto field : fields) {
             requireShort(field.getName());
             requireShort(field.getTypeName());
+            // The library needs quadratic time for the digits of a number.
+            if (field.getDefaultValue().length() > MAX_NAME_LENGTH
+                    && field.getType() != FieldDescriptorProto.Type.TYPE_STRING
+                    && field.getType() != FieldDescriptorProto.Type.TYPE_BYTES) {
+                throw new IllegalArgumentException("the default of the field " + field.getName() + " is too long");
+            }
         }
         for (DescriptorProto message : messages) {
             String name = scope + "." + message.getName();
             requireShort(name);
             message.getEnumTypeList().forEach(type -> requireShort(type.getName()));
             requireShortNames(name, message.getNestedTypeList(), message.getFieldList());
+            requireShortNames(name, List.of(), message.getExtensionList());
         }
     }
 

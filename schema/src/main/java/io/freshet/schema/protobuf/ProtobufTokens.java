@@ -6,6 +6,9 @@ import com.google.protobuf.DescriptorProtos.Edition;
 import com.google.protobuf.TextFormat;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -15,15 +18,18 @@ import org.jspecify.annotations.Nullable;
  * Each character of a string literal in the result is one byte; see {@link #bytes}.
  */
 final class ProtobufTokens {
+    private static final int TYPES_PER_SECTION = 32;
+    private static final Set<String> TYPES = Set.of("message", "enum", "service");
     private static final Pattern OCTAL = Pattern.compile("-?0[0-7]{1,22}");
     private static final Pattern UNICODE = Pattern.compile(
             "\\\\u([dD][89abAB]\\p{XDigit}{2})\\\\u(\\p{XDigit}{4})|\\\\u(\\p{XDigit}{4})|\\\\U(000\\p{XDigit}{5}|0010\\p{XDigit}{4})");
 
     private final String text;
     private final StringBuilder out = new StringBuilder();
+    private final List<Integer> sectionEnds = new ArrayList<>();
     private int at;
     private int depth;
-    private int topLevelBlocks;
+    private int topLevelTypes;
     private @Nullable Edition edition;
 
     /** The first word of the current statement, and the number of its words so far. */
@@ -41,6 +47,7 @@ final class ProtobufTokens {
         while (at < text.length()) {
             next();
         }
+        sectionEnds.add(out.length());
     }
 
     /** The value of a string literal that Wire parsed from {@link #prepared}. */
@@ -62,9 +69,9 @@ final class ProtobufTokens {
         return edition;
     }
 
-    /** Wire compares each top-level declaration with all earlier ones. */
-    int topLevelBlocks() {
-        return topLevelBlocks;
+    /** Positions in {@link #prepared} between top-level declarations. The last one is its end. */
+    List<Integer> sectionEnds() {
+        return sectionEnds;
     }
 
     /** Wire drops a group that is an extension. */
@@ -101,7 +108,6 @@ final class ProtobufTokens {
 
     private void symbol(char c) {
         if (c == '{') {
-            topLevelBlocks += depth == 0 ? 1 : 0;
             extendDepth = keyword.equals("extend") && words == 2 ? depth + 1 : extendDepth;
         }
         depth = Math.max(0, depth + ("{[(<".indexOf(c) >= 0 ? 1 : "}])>".indexOf(c) >= 0 ? -1 : 0));
@@ -129,6 +135,9 @@ final class ProtobufTokens {
         }
         String word = text.substring(start, at).replace("+", "");
         keyword = ++words == 1 ? word : keyword;
+        if (depth == 0 && words == 1 && TYPES.contains(word) && ++topLevelTypes % TYPES_PER_SECTION == 0) {
+            sectionEnds.add(out.length());
+        }
         if (words == 2) {
             extendsWithGroup |= depth == extendDepth && word.equals("group");
             quotesWords = edition != null && keyword.equals("reserved") && !isNumber;
