@@ -12,6 +12,8 @@
   <name>Freshet: schema registry</name>
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-schema</artifactId></dependency>
+    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
+    <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

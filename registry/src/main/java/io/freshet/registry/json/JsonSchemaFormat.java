@@ -1,23 +1,69 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.registry.json;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.freshet.registry.format.JsonTrees;
 import io.freshet.registry.format.ParsedSchema;
 import io.freshet.registry.format.SchemaFormat;
+import io.freshet.schema.Invalid;
 import io.freshet.schema.RegisteredSchema;
 import io.freshet.schema.RegisteredSchema.Reference;
+import io.freshet.schema.SchemaJson;
 import io.freshet.schema.json.JsonSchemas;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
 
-/** Text and identity are the schema without white space. */
+/** JSON Schema of draft 4 to 2020-12. Text and identity are the schema without white space; normalization sorts its keys. */
 public final class JsonSchemaFormat implements SchemaFormat {
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .build();
+
     @Override
     public ParsedSchema parse(String text, List<Reference> references) {
-        JsonSchemas schemas = JsonSchemas.parse(new RegisteredSchema("JSON", text, references));
-        return new Parsed(schemas, schemas.root().toString(), references);
+        return read(new RegisteredSchema("JSON", text, List.copyOf(references)));
     }
 
-    private record Parsed(JsonSchemas schemas, String text, List<Reference> references) implements ParsedSchema {
+    private static Parsed read(RegisteredSchema source) {
+        SchemaJson.requireWithinLimits(source);
+        JsonNode tree = tree(source.text());
+        Syntax.requireModerateNumbers(tree);
+        Node root = Nodes.of(JsonSchemas.parse(source), digest(tree, source.references()));
+        return new Parsed(root, tree.toString(), source.references());
+    }
+
+    private static JsonNode tree(String text) {
+        try {
+            return JSON.readTree(text);
+        } catch (JsonProcessingException e) {
+            throw Invalid.because("The schema is not valid JSON: " + e.getOriginalMessage());
+        } catch (NumberFormatException e) {
+            throw Invalid.because("The schema contains a number that is out of range");
+        }
+    }
+
+    private static String digest(JsonNode tree, List<Reference> references) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(Node.key(tree).getBytes(StandardCharsets.UTF_8));
+            for (Reference reference : references) {
+                digest.update(('\0' + reference.name() + '\0' + reference.text()).getBytes(StandardCharsets.UTF_8));
+            }
+            return HexFormat.of().formatHex(digest.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("Every JDK has SHA-256", e);
+        }
+    }
+
+    private record Parsed(Node root, String text, List<Reference> references) implements ParsedSchema {
         @Override
         public String identity() {
             return text;
@@ -25,7 +71,8 @@ public final class JsonSchemaFormat implements SchemaFormat {
 
         @Override
         public ParsedSchema normalized() {
-            return new JsonSchemaFormat().parse(JsonTrees.sorted(schemas.root()).toString(), references);
+            return read(
+                    new RegisteredSchema("JSON", JsonTrees.sorted(tree(text)).toString(), references));
         }
 
         @Override
@@ -35,7 +82,7 @@ public final class JsonSchemaFormat implements SchemaFormat {
 
         @Override
         public List<String> problemsReading(ParsedSchema writer) {
-            return normalized().text().equals(writer.normalized().text()) ? List.of() : List.of("The schemas differ");
+            return Inclusion.problems(root, ((Parsed) writer).root);
         }
     }
 }

@@ -38,13 +38,24 @@ public final class AvroSchemas {
             if (tokens > MAX_TOKENS_TO_RESOLVE) {
                 throw new SchemaParseException("The type " + undefined + " is not defined before its use");
             }
-            return withReferences(schema).parse(schema.text());
+            return resolve(schema, undefined);
         } catch (RuntimeException e) {
             // The parser also reports invalid schemas with the JDK's exceptions.
             throw Invalid.because("The schema cannot be parsed: " + e.getMessage());
         } catch (StackOverflowError e) {
             // It follows named types recursively, so the depth of the text is no bound.
             throw Invalid.because("The schema is nested too deeply");
+        }
+    }
+
+    private static Schema resolve(RegisteredSchema schema, String undefined) {
+        try {
+            return withReferences(schema).parse(schema.text());
+        } catch (RuntimeException e) {
+            // If the whole schema is an unknown name, Avro reports its own placeholder.
+            throw String.valueOf(e.getMessage()).contains("UnresolvedSchema")
+                    ? new SchemaParseException("Undefined schema: " + undefined)
+                    : e;
         }
     }
 
