@@ -2,9 +2,11 @@
 package io.freshet.schema;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.freshet.common.FreshetException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -30,6 +32,15 @@ public final class SchemaJson {
         return tokens;
     }
 
+    /** An INVALID error with the position and the reason, without the parser's description of its own settings. */
+    public static FreshetException notJson(JsonProcessingException error) {
+        JsonLocation at = error.getLocation();
+        return Invalid.because("The schema is not valid JSON"
+                + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()) + ": "
+                + error.getOriginalMessage()
+                        .replaceFirst("(?s) \\((start marker at|for \\w+ starting at|bound as) .*", ""));
+    }
+
     private static int count(String text, int before) {
         int tokens = before;
         try (JsonParser parser = JSON.createParser(text)) {
@@ -42,7 +53,7 @@ public final class SchemaJson {
             }
             return tokens;
         } catch (JsonProcessingException e) {
-            throw Invalid.because("The schema is not valid JSON: " + e.getOriginalMessage());
+            throw notJson(e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -61,7 +61,7 @@ public final class AvroFormat implements SchemaFormat {
             }
             return tree;
         } catch (JsonProcessingException e) {
-            throw Invalid.because("The schema is not valid JSON: " + e.getOriginalMessage());
+            throw SchemaJson.notJson(e);
         }
     }
 

@@ -44,7 +44,7 @@ public final class JsonSchemaFormat implements SchemaFormat {
         try {
             return JSON.readTree(text);
         } catch (JsonProcessingException e) {
-            throw Invalid.because("The schema is not valid JSON: " + e.getOriginalMessage());
+            throw SchemaJson.notJson(e);
         } catch (NumberFormatException e) {
             throw Invalid.because("The schema contains a number that is out of range");
         }

@@ -41,15 +41,15 @@ class AvroCompatibilityPropertyTest {
             coverage.check("incompatible").percentage(share -> share > 20);
         });
 
-        Schema writer = new Schema.Parser().setValidateDefaults(false).parse(writerText);
-        Schema reader = new Schema.Parser().setValidateDefaults(false).parse(readerText);
+        Schema writer = new Schema.Parser().parse(writerText);
+        Schema reader = new Schema.Parser().parse(readerText);
         String pair = "reader " + readerText + "\nwriter " + writerText;
         if (problems.isEmpty()) {
             assertThat(isCompatibleForAvro(reader, writer)).as(pair).isTrue();
             for (int i = 0; i < 10; i++) {
                 assertDecodes(reader, writer, value(writer, random, 4), pair);
             }
-        } else if (problems.stream().noneMatch(problem -> problem.matches(".*(not a valid|ALIAS|no branch).*"))) {
+        } else if (problems.stream().noneMatch(problem -> problem.matches(".*(ALIAS|no branch).*"))) {
             assertThat(isCompatibleForAvro(reader, writer))
                     .as("%s\n%s", pair, problems)
                     .isFalse();
@@ -63,12 +63,12 @@ class AvroCompatibilityPropertyTest {
                 .isEmpty();
     }
 
-    private static void assertDecodes(Schema reader, Schema writer, @Nullable Object value, String pair) throws IOException {
+    private static void assertDecodes(Schema reader, Schema writer, @Nullable Object value, String pair)
+            throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         new GenericDatumWriter<>(writer).write(value, EncoderFactory.get().directBinaryEncoder(bytes, null));
         try {
-            // The fast reader fails on any invalid default, even one that it does not need.
-            Object decoded = new GenericDatumReader<>(writer, reader, new GenericData().setFastReaderEnabled(false))
+            Object decoded = new GenericDatumReader<>(writer, reader, new GenericData())
                     .read(null, DecoderFactory.get().binaryDecoder(bytes.toByteArray(), null));
             assertThat(GenericData.get().validate(reader, decoded)).as(pair).isTrue();
         } catch (RuntimeException e) {
@@ -141,21 +141,23 @@ class AvroCompatibilityPropertyTest {
             for (String field : List.of("a", "b", "c")) {
                 String at = place + field;
                 if (choose(at + "present", 3) > 0) {
-                    fields.add("{"
-                            + pick(at + "field", "'name':'%1$s'", "'name':'%1$s'", "'name':'x%1$s','aliases':['%1$s']")
-                                    .formatted(field)
-                            + pick(
-                                    at + "default",
-                                    "",
-                                    ",'default':null",
-                                    ",'default':null",
-                                    ",'default':1",
-                                    ",'default':'A'",
-                                    ",'default':{}")
-                            + ",\"type\":" + type(at, depth - 1) + "}");
+                    String type = type(at, depth - 1);
+                    String name = pick(
+                                    at + "field", "'name':'%1$s'", "'name':'%1$s'", "'name':'x%1$s','aliases':['%1$s']")
+                            .formatted(field);
+                    fields.add("{" + name + (choose(at + "default", 4) == 0 ? "" : defaultFor(type)) + ",\"type\":"
+                            + type + "}");
                 }
             }
             return "{\"type\":\"record\"," + name(place) + ",\"fields\":[" + fields + "]}";
+        }
+
+        /** Only valid defaults: Avro's decoder can fail on an invalid one even if both schemas are equal. */
+        static String defaultFor(String type) {
+            if (type.startsWith("[")) {
+                return ",\"default\":null";
+            }
+            return type.matches("\"(int|long|float|double)\"") ? ",\"default\":1" : "";
         }
 
         String type(String place, int depth) {

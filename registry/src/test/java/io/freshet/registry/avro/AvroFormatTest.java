@@ -78,7 +78,7 @@ class AvroFormatTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             `` | empty
-            { | not valid JSON
+            { | not valid JSON at line 1, column 2
             'int' 'int' | not valid JSON
             'Missing' | Missing
             ['int','int'] | Duplicate

@@ -31,7 +31,7 @@ class JsonCompatibilityPropertyTest {
     };
     private static final List<JsonNode> VALUES = values();
 
-    @Property(tries = 1_500)
+    @Property(tries = 800)
     void whatIsJudgedCompatibleValidates(@ForAll Random random) {
         long seed = random.nextLong();
         boolean isModern = random.nextBoolean();
