@@ -18,7 +18,8 @@ final class ConfigEndpoints {
     static String get(Call call) {
         Subject scope = call.scopeToRead();
         Config effective = call.state().settings().config(scope);
-        boolean inherits = scope.equals(Subject.GLOBAL) || call.routed().arguments().isEmpty() || call.flag("defaultToGlobal");
+        boolean inherits =
+                scope.equals(Subject.GLOBAL) || call.routed().arguments().isEmpty() || call.flag("defaultToGlobal");
         return Json.write((inherits ? effective : own(call, scope).withLevel(effective.level())).json());
     }
 
@@ -28,16 +29,22 @@ final class ConfigEndpoints {
         Settings settings = call.state().settings();
         Config update = Config.ofRequest(call.body());
         if (update.json().isEmpty()) {
-            throw ErrorCode.INVALID_LEVEL.because("Invalid compatibility level: the request sets nothing. Set the field 'compatibility'");
+            throw ErrorCode.INVALID_LEVEL.because(
+                    "Invalid compatibility level: the request sets nothing. Set the field 'compatibility'");
         }
         update.alias(scope.context()).ifPresent(target -> {
             if (scope.isWide() || target.equals(scope)) {
                 throw ErrorCode.INVALID_SUBJECT.because("Only a subject can be an alias, and only of another subject");
             }
             call.attempt().require(Action.READ, target);
+            if (call.state().schemas().isReferenced(scope)) {
+                throw ErrorCode.STILL_REFERENCED.because("Subject '" + scope
+                        + "' cannot become an alias, because that would change the schemas that reference it");
+            }
         });
         settings.mode(scope).requireWritable(scope);
-        settings.setConfig(scope, settings.ownConfig(scope).orElseGet(Config::empty).with(update));
+        settings.setConfig(
+                scope, settings.ownConfig(scope).orElseGet(Config::empty).with(update));
         call.attempt().audit("configured " + scope.describe() + ": " + describe(update));
         return Json.write(update.toRequest());
     }
@@ -48,7 +55,9 @@ final class ConfigEndpoints {
         if (!scope.isWide() && settings.ownConfig(scope).isEmpty()) {
             throw ApiError.noSubject(scope);
         }
-        Config before = settings.ownConfig(scope).orElseGet(Config::empty).withLevel(settings.config(scope).level());
+        Config before = settings.ownConfig(scope)
+                .orElseGet(Config::empty)
+                .withLevel(settings.config(scope).level());
         settings.mode(scope).requireWritable(scope);
         settings.setConfig(scope, null);
         call.attempt().audit("deleted the configuration of " + scope.describe());
@@ -56,15 +65,21 @@ final class ConfigEndpoints {
     }
 
     private static Config own(Call call, Subject scope) {
-        return call.state().settings().ownConfig(scope).orElseThrow(() -> ErrorCode.NO_CONFIG.because(
-                "Subject '" + scope + "' does not have subject-level compatibility configured"));
+        return call.state()
+                .settings()
+                .ownConfig(scope)
+                .orElseThrow(() -> ErrorCode.NO_CONFIG.because(
+                        "Subject '" + scope + "' does not have subject-level compatibility configured"));
     }
 
     /** Without metadata and rules, which may contain secrets. */
     private static String describe(Config update) {
         return update.json()
                 .propertyStream()
-                .map(field -> field.getKey() + (field.getValue().isObject() ? "" : "=" + ApiError.shorten(field.getValue().toString(), 200)))
+                .map(field -> field.getKey()
+                        + (field.getValue().isObject()
+                                ? ""
+                                : "=" + ApiError.shorten(field.getValue().toString(), 200)))
                 .collect(Collectors.joining(", "));
     }
 }

@@ -32,7 +32,8 @@ final class ContextEndpoints {
             throw ErrorCode.NOT_PERMITTED.because("The default context cannot be deleted");
         }
         if (state.versions().subjects(scope).findAny().isPresent()) {
-            throw ErrorCode.NOT_PERMITTED.because("Cannot delete " + scope.describe() + ". First delete its subjects permanently");
+            throw ErrorCode.NOT_PERMITTED.because(
+                    "Cannot delete " + scope.describe() + ". First delete its subjects permanently");
         }
         state.settings().mode(scope).requireWritable(scope);
         state.contexts().remove(scope.context());

@@ -26,26 +26,35 @@ final class ListEndpoints {
     static String versions(Call call) {
         Subject subject = call.subject(Action.READ);
         call.state().versions().requireSubject(subject, isListed(call, true));
-        return Responses.page(call, listedVersions(call, subject).map(Version::number).sorted());
+        return Responses.page(
+                call, listedVersions(call, subject).map(Version::number).sorted());
     }
 
     /** The texts are as stored: a list does not parse schemas. */
     static String schemas(Call call) {
-        Stream<Version> versions = readableSubjects(call).flatMap(summary -> listedVersions(call, summary.subject())
-                .limit(call.flag("latestOnly") ? 1 : Integer.MAX_VALUE)
-                .sorted(Comparator.comparingInt(Version::number)));
+        Stream<Version> versions = readableSubjects(call)
+                .flatMap(summary -> listedVersions(call, summary.subject())
+                        .limit(call.flag("latestOnly") ? 1 : Integer.MAX_VALUE)
+                        .sorted(Comparator.comparingInt(Version::number)));
         return Responses.page(
-                call, versions, version -> Responses.version(call, version, call.state().schemas().definition(version.id())));
+                call,
+                versions,
+                version ->
+                        Responses.version(call, version, call.state().schemas().definition(version.id())));
     }
 
     static String referrers(Call call) {
         State state = call.state();
-        Version version = state.versions().require(call.subject(Action.READ), call.version(), call.version() != Version.LATEST);
+        Version version =
+                state.versions().require(call.subject(Action.READ), call.version(), call.version() != Version.LATEST);
         return Responses.page(
                 call,
                 state.schemas()
                         .referrers(version.subject(), version.number())
-                        .filter(id -> state.versions().uses(id).anyMatch(use -> !use.isDeleted() && call.attempt().mayRead(use.subject()))),
+                        .filter(id -> state.versions()
+                                .uses(id)
+                                .anyMatch(use ->
+                                        !use.isDeleted() && call.attempt().mayRead(use.subject()))),
                 SchemaId::number);
     }
 
@@ -67,7 +76,8 @@ final class ListEndpoints {
         String name = prefix.startsWith(ALL_CONTEXTS) ? prefix.substring(ALL_CONTEXTS.length()) : prefix;
         Versions versions = call.state().versions();
         Stream<Versions.Summary> subjects = isWildcard && call.routed().context() == null
-                ? versions.subjectsOfAllContexts().filter(summary -> summary.subject().name().startsWith(name))
+                ? versions.subjectsOfAllContexts()
+                        .filter(summary -> summary.subject().name().startsWith(name))
                 : versions.subjects(Subject.parseScope(name, call.context()));
         return subjects.filter(summary -> call.attempt().mayRead(summary.subject()));
     }

@@ -21,8 +21,9 @@ final class ModeEndpoints {
         if (scope.equals(Subject.GLOBAL) || call.routed().arguments().isEmpty() || call.flag("defaultToGlobal")) {
             return json(settings.mode(scope));
         }
-        return json(settings.ownMode(scope).orElseThrow(() -> ErrorCode.NO_MODE.because(
-                "Subject '" + scope + "' does not have subject-level mode configured")));
+        return json(settings.ownMode(scope)
+                .orElseThrow(() -> ErrorCode.NO_MODE.because(
+                        "Subject '" + scope + "' does not have subject-level mode configured")));
     }
 
     static String put(Call call) {
@@ -30,9 +31,12 @@ final class ModeEndpoints {
         Mode mode = Mode.parse(Json.text(call.body(), "mode"));
         authorize(call, scope, mode);
         Settings settings = call.state().settings();
-        if (mode == Mode.IMPORT && settings.mode(scope) != Mode.IMPORT && !call.flag("force") && hasLiveVersions(call.state(), scope)) {
-            throw ErrorCode.NOT_PERMITTED.because(
-                    "Cannot import since found existing subjects in " + scope.describe() + ". Set force=true to import next to them");
+        if (mode == Mode.IMPORT
+                && settings.mode(scope) != Mode.IMPORT
+                && !call.flag("force")
+                && hasLiveVersions(call.state(), scope)) {
+            throw ErrorCode.NOT_PERMITTED.because("Cannot import since found existing subjects in " + scope.describe()
+                    + ". Set force=true to import next to them");
         }
         settings.setMode(scope, mode);
         call.attempt().audit("set the mode of " + scope.describe() + " to " + mode);
@@ -42,7 +46,9 @@ final class ModeEndpoints {
     static String delete(Call call) {
         Subject scope = call.scopeToChange();
         Settings settings = call.state().settings();
-        Mode before = scope.isWide() ? settings.mode(scope) : settings.ownMode(scope).orElseThrow(() -> ApiError.noSubject(scope));
+        Mode before = scope.isWide()
+                ? settings.mode(scope)
+                : settings.ownMode(scope).orElseThrow(() -> ApiError.noSubject(scope));
         authorize(call, scope, before);
         settings.setMode(scope, null);
         call.attempt().audit("deleted the mode of " + scope.describe());

@@ -18,12 +18,8 @@ public record Route(String method, List<String> pattern, Kind kind, Function<Cal
         READ,
         /** Parses the schema of the request. Only an error needs the latest state. */
         SEARCH,
-        /** Compares schemas, and needs the latest state. */
-        CHECK,
-        /** May register a schema. */
-        REGISTER,
-        /** May change anything else. */
-        WRITE
+        /** Needs the latest state. It may compare schemas, ask the tables, and change the state. */
+        DECISION
     }
 
     boolean matches(List<String> path) {

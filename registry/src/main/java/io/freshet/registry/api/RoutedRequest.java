@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param context of the prefix {@code /contexts/C}, or null
  * @param arguments the segments that match the route's wildcards
  */
-public record RoutedRequest(Request request, Route route, @Nullable String context, List<String> arguments) {
+public record RoutedRequest(
+        Request request, Route route, @Nullable String context, List<String> arguments) {
     public static RoutedRequest of(Request request) {
         List<String> path = request.path();
         while (!path.isEmpty() && path.get(path.size() - 1).isEmpty()) {
@@ -37,7 +38,8 @@ public record RoutedRequest(Request request, Route route, @Nullable String conte
 
     /** A lookup of something that changes is a read. */
     public Route.Kind kind() {
-        boolean isLatest = arguments.size() == 2 && (arguments.get(1).equals("latest") || arguments.get(1).startsWith("-"));
+        boolean isLatest = arguments.size() == 2
+                && (arguments.get(1).equals("latest") || arguments.get(1).startsWith("-"));
         boolean changes = isLatest || Boolean.parseBoolean(request.parameters().get("fetchMaxId"));
         return route.kind() == Route.Kind.LOOKUP && changes ? Route.Kind.READ : route.kind();
     }

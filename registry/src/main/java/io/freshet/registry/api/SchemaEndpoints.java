@@ -36,12 +36,15 @@ final class SchemaEndpoints {
     }
 
     static String subjects(Call call) {
-        return Responses.page(call, uses(call).map(use -> use.subject().toString()).distinct());
+        return Responses.page(
+                call, uses(call).map(use -> use.subject().toString()).distinct());
     }
 
     static String versions(Call call) {
         return Responses.page(
-                call, uses(call), use -> Json.object().put("subject", use.subject().toString()).put("version", use.version()));
+                call,
+                uses(call),
+                use -> Json.object().put("subject", use.subject().toString()).put("version", use.version()));
     }
 
     static String byGuid(Call call) {
@@ -50,22 +53,33 @@ final class SchemaEndpoints {
 
     static String idsOfGuid(Call call) {
         return Responses.page(
-                call, readableIds(call).stream(), id -> Json.object().put("context", id.context()).put("id", id.number()));
+                call,
+                readableIds(call).stream(),
+                id -> Json.object().put("context", id.context()).put("id", id.number()));
     }
 
     private static ObjectNode schema(Call call, SchemaId id) {
-        return call.schema(id).write(Json.object().put("guid", call.state().schemas().meaning(id).guid()));
+        return call.schema(id)
+                .write(Json.object()
+                        .put("guid", call.state().schemas().meaning(id).guid()));
     }
 
     private static Stream<Versions.Use> uses(Call call) {
-        return call.state().versions().uses(id(call))
-                .filter(use -> (call.flag("deleted") || !use.isDeleted()) && call.attempt().mayRead(use.subject()));
+        return call.state()
+                .versions()
+                .uses(id(call))
+                .filter(use -> (call.flag("deleted") || !use.isDeleted())
+                        && call.attempt().mayRead(use.subject()));
     }
 
     /** Not empty. Those in the request's context come first. */
     private static List<SchemaId> readableIds(Call call) {
         List<SchemaId> ids = Guids.parse(call.argument(0))
-                .map(guid -> call.state().schemas().withGuid(guid).limit(call.searchLimit()).toList())
+                .map(guid -> call.state()
+                        .schemas()
+                        .withGuid(guid)
+                        .limit(call.searchLimit())
+                        .toList())
                 .orElse(List.of());
         if (ids.isEmpty()) {
             throw ApiError.noSchema(call.argument(0));
@@ -90,7 +104,9 @@ final class SchemaEndpoints {
         }
         Subject hint = call.state().settings().resolve(Subject.parseScope(call.parameter("subject"), call.context()));
         SchemaId id = new SchemaId(hint.context(), number);
-        if (!hint.isWide() && call.state().versions().isUsedBy(id, hint.name()) && call.attempt().mayRead(hint)) {
+        if (!hint.isWide()
+                && call.state().versions().isUsedBy(id, hint.name())
+                && call.attempt().mayRead(hint)) {
             return id;
         }
         SchemaId found = inOtherContext(call, id, hint).orElse(id);
@@ -100,8 +116,11 @@ final class SchemaEndpoints {
     /** Deserializers name a subject without its context. An ID that the default context never had may be in the subject's. */
     private static Optional<SchemaId> inOtherContext(Call call, SchemaId id, Subject hint) {
         State state = call.state();
-        boolean isUnqualified = call.routed().context() == null && !hint.isWide() && hint.name().equals(call.parameter("subject"));
-        if (call.isTentative() || !isUnqualified || state.schemas().findMeaning(id).isPresent()) {
+        boolean isUnqualified =
+                call.routed().context() == null && !hint.isWide() && hint.name().equals(call.parameter("subject"));
+        if (call.isTentative()
+                || !isUnqualified
+                || state.schemas().findMeaning(id).isPresent()) {
             return Optional.empty();
         }
         List<SchemaId> ids = state.contexts().all().stream()
@@ -113,12 +132,17 @@ final class SchemaEndpoints {
     }
 
     private static boolean isReadable(Call call, SchemaId id) {
-        return call.state().versions().uses(id).limit(call.searchLimit()).anyMatch(use -> call.attempt().mayRead(use.subject()));
+        return call.state()
+                .versions()
+                .uses(id)
+                .limit(call.searchLimit())
+                .anyMatch(use -> call.attempt().mayRead(use.subject()));
     }
 
     /** Fails for a schema that is not readable, and audits the denial. The response does not reveal the subject. */
     private static SchemaId require(Call call, SchemaId id) {
-        Versions.Use use = call.state().versions().uses(id).findFirst().orElseThrow(() -> ApiError.noSchema(call.argument(0)));
+        Versions.Use use =
+                call.state().versions().uses(id).findFirst().orElseThrow(() -> ApiError.noSchema(call.argument(0)));
         try {
             call.attempt().require(Action.READ, use.subject());
             return id;

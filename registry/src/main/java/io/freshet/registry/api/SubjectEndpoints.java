@@ -8,19 +8,19 @@ import io.freshet.registry.model.Definition;
 import io.freshet.registry.model.ErrorCode;
 import io.freshet.registry.model.Json;
 import io.freshet.registry.model.Mode;
-import io.freshet.registry.operation.Import;
-import io.freshet.registry.operation.Referrers;
-import java.util.Optional;
 import io.freshet.registry.model.Subject;
 import io.freshet.registry.model.Version;
 import io.freshet.registry.operation.Compatibility;
 import io.freshet.registry.operation.Deletion;
+import io.freshet.registry.operation.Import;
 import io.freshet.registry.operation.Lookup;
+import io.freshet.registry.operation.Referrers;
 import io.freshet.registry.operation.Registration;
 import io.freshet.registry.operation.Submission;
 import io.freshet.registry.state.State;
 import io.freshet.registry.state.Versions;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The operations on one subject and its versions. */
@@ -30,13 +30,17 @@ final class SubjectEndpoints {
     static String register(Call call) {
         Subject named = call.namedSubject();
         Submission submission = Submission.of(call.body());
-        if (call.flag("import") || (submission.id() > 0 && call.state().settings().mode(named) == Mode.IMPORT)) {
+        if (call.flag("import")
+                || (submission.id() > 0 && call.state().settings().mode(named) == Mode.IMPORT)) {
             call.attempt().require(Action.REGISTER, named);
             return identifiers(call, Import.add(call.attempt(), named, submission));
         }
         Subject subject = call.subject(Action.REGISTER);
-        Registration.Result result = Registration.register(call.attempt(), subject, submission, call.normalizes(subject));
-        return result.isCompleted() ? Json.write(Responses.version(call, result.version())) : identifiers(call, result.version());
+        Registration.Result result =
+                Registration.register(call.attempt(), subject, submission, call.normalizes(subject));
+        return result.isCompleted()
+                ? Json.write(Responses.version(call, result.version()))
+                : identifiers(call, result.version());
     }
 
     /** Without the text: clients would cache it instead of their own, which may be in another format. */
@@ -49,8 +53,8 @@ final class SubjectEndpoints {
 
     static String lookUp(Call call) {
         Subject subject = call.subject(Action.READ);
-        Version version =
-                Lookup.find(call.attempt(), subject, Definition.of(call.body()), call.normalizes(subject), call.flag("deleted"));
+        Version version = Lookup.find(
+                call.attempt(), subject, Definition.of(call.body()), call.normalizes(subject), call.flag("deleted"));
         return Json.write(Responses.version(call, version));
     }
 
@@ -66,7 +70,9 @@ final class SubjectEndpoints {
     private static Version requested(Call call) {
         Subject subject = call.state().settings().resolve(call.namedSubject());
         if (call.version() != Version.LATEST && !call.attempt().mayRead(subject)) {
-            Optional<Version> referenced = call.state().versions().find(subject, call.version(), call.flag("deleted"))
+            Optional<Version> referenced = call.state()
+                    .versions()
+                    .find(subject, call.version(), call.flag("deleted"))
                     .filter(version -> Referrers.isAnyReadable(call.attempt(), version, call.searchLimit()));
             if (referenced.isPresent()) {
                 return referenced.get();
@@ -80,17 +86,23 @@ final class SubjectEndpoints {
         List<String> keys = List.of(call.parameter("key").split("\n", -1));
         List<String> values = List.of(call.parameter("value").split("\n", -1));
         if (call.parameter("key").isEmpty() || keys.size() != values.size()) {
-            throw ErrorCode.INVALID_REQUEST.because("Pass the parameters 'key' and 'value' once for each metadata property");
+            throw ErrorCode.INVALID_REQUEST.because(
+                    "Pass the parameters 'key' and 'value' once for each metadata property");
         }
         State state = call.state();
         state.versions().requireSubject(subject, call.flag("deleted"));
         return state.versions()
                 .newestFirst(subject)
                 .filter(version -> call.flag("deleted") || !version.isDeleted())
-                .filter(version -> !state.schemas().meaning(version.id()).fingerprints().contract().isEmpty())
+                .filter(version -> !state.schemas()
+                        .meaning(version.id())
+                        .fingerprints()
+                        .contract()
+                        .isEmpty())
                 .filter(version -> {
                     Contract contract = state.schemas().definition(version.id()).contract();
-                    return IntStream.range(0, keys.size()).allMatch(i -> values.get(i).equals(contract.property(keys.get(i))));
+                    return IntStream.range(0, keys.size())
+                            .allMatch(i -> values.get(i).equals(contract.property(keys.get(i))));
                 })
                 .findFirst()
                 .map(version -> Json.write(Responses.version(call, version)))
@@ -107,8 +119,8 @@ final class SubjectEndpoints {
                     ? versions.find(subject, Version.LATEST, false).orElse(null)
                     : versions.require(subject, call.version(), false);
         }
-        List<String> problems =
-                Compatibility.check(call.attempt(), subject, Definition.of(call.body()), call.normalizes(subject), version);
+        List<String> problems = Compatibility.check(
+                call.attempt(), subject, Definition.of(call.body()), call.normalizes(subject), version);
         ObjectNode json = Json.object().put("is_compatible", problems.isEmpty());
         if (call.flag("verbose")) {
             problems.forEach(json.putArray("messages")::add);
@@ -121,6 +133,7 @@ final class SubjectEndpoints {
     }
 
     static String deleteVersion(Call call) {
-        return Json.write(Deletion.deleteVersion(call.attempt(), call.subject(Action.DELETE), call.version(), call.flag("permanent")));
+        return Json.write(Deletion.deleteVersion(
+                call.attempt(), call.subject(Action.DELETE), call.version(), call.flag("permanent")));
     }
 }

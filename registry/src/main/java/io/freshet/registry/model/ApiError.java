@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.registry.model;
 
-
 /** Ends a request with an error code of the API. It never leaves this module. Clients match parts of the messages that are built here. */
 public final class ApiError extends RuntimeException {
     private static final long serialVersionUID = 1L;

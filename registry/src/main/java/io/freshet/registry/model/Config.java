@@ -25,13 +25,15 @@ public record Config(ObjectNode json) {
                 return;
             }
             switch (name) {
-                case "compatibility", LEVEL -> json.put(LEVEL, Level.parse(value.asText()).name());
+                case "compatibility", LEVEL ->
+                    json.put(LEVEL, Level.parse(value.asText()).name());
                 case "alias", "compatibilityGroup" -> json.put(name, Json.text(body, name));
                 case "normalize" -> json.set(name, Json.field(body, name, JsonNode::isBoolean, "true or false"));
                 case "defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet" ->
                     json.set(name, Json.field(body, name, JsonNode::isObject, "an object"));
                 default -> {
-                    boolean isStrict = name.equals("compatibilityPolicy") && value.asText().equals("STRICT");
+                    boolean isStrict =
+                            name.equals("compatibilityPolicy") && value.asText().equals("STRICT");
                     if (!isStrict && (!value.isBoolean() || value.booleanValue())) {
                         throw ApiError.unsupported("the configuration '" + name + "'. Remove it from the request");
                     }

@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The metadata and the rule set of a schema. Clients interpret them; the registry stores, merges and compares them. Never modified. */
-public record Contract(@Nullable JsonNode metadata, @Nullable JsonNode ruleSet) {
+public record Contract(
+        @Nullable JsonNode metadata, @Nullable JsonNode ruleSet) {
     public static final Contract NONE = new Contract(null, null);
 
     public static Contract of(JsonNode schema) {
@@ -39,7 +40,8 @@ public record Contract(@Nullable JsonNode metadata, @Nullable JsonNode ruleSet) 
 
     /** Takes each of the two parts from {@code previous} if it is absent here. */
     public Contract inheriting(Contract previous) {
-        return new Contract(metadata == null ? previous.metadata : metadata, ruleSet == null ? previous.ruleSet : ruleSet);
+        return new Contract(
+                metadata == null ? previous.metadata : metadata, ruleSet == null ? previous.ruleSet : ruleSet);
     }
 
     /** Properties of {@code later} replace those of the same name, as do its rules. Other lists are united. */
@@ -57,7 +59,9 @@ public record Contract(@Nullable JsonNode metadata, @Nullable JsonNode ruleSet) 
 
     private static JsonNode canonical(JsonNode json) {
         if (json.isArray()) {
-            return Json.object().arrayNode().addAll(json.valueStream().map(Contract::canonical).toList());
+            return Json.object()
+                    .arrayNode()
+                    .addAll(json.valueStream().map(Contract::canonical).toList());
         }
         if (!json.isObject()) {
             return json;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.registry.model;
 
-
 /** The error codes of the API. The first three digits are the HTTP status. */
 public enum ErrorCode {
     BAD_REQUEST(400),

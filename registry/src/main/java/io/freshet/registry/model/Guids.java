@@ -24,7 +24,9 @@ public final class Guids {
         for (SchemaReference reference : schema.references()) {
             md5.update(reference.name().getBytes(StandardCharsets.UTF_8));
             md5.update(reference.subject().getBytes(StandardCharsets.UTF_8));
-            md5.update(ByteBuffer.allocate(Integer.BYTES).putInt(reference.version()).array());
+            md5.update(ByteBuffer.allocate(Integer.BYTES)
+                    .putInt(reference.version())
+                    .array());
         }
         md5.update(schema.contract().canonical().getBytes(StandardCharsets.UTF_8));
         return format(md5.digest());
@@ -32,7 +34,8 @@ public final class Guids {
 
     /** For a schema whose usual GUID is taken, for example by the same text with references that resolve differently. */
     public static String alternative(Fingerprints fingerprints) {
-        return format(HexFormat.of().parseHex(Fingerprints.digest(List.of(fingerprints.text(), fingerprints.contract()))));
+        return format(
+                HexFormat.of().parseHex(Fingerprints.digest(List.of(fingerprints.text(), fingerprints.contract()))));
     }
 
     public static Optional<String> parse(String text) {

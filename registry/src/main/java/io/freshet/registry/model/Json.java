@@ -48,7 +48,8 @@ public final class Json {
             }
             throw ErrorCode.INVALID_REQUEST.because("The request body must be a JSON object");
         } catch (JsonProcessingException e) {
-            throw ErrorCode.BAD_REQUEST.because("Cannot read the request body as JSON: " + e.getOriginalMessage());
+            String reason = e.getOriginalMessage().replaceFirst("(?s) ?\\((start marker|for \\w+ starting) at .*", "");
+            throw ErrorCode.BAD_REQUEST.because("Cannot read the request body as JSON: " + reason);
         }
     }
 
@@ -56,7 +57,8 @@ public final class Json {
         try {
             return (ObjectNode) MAPPER.readTree(value);
         } catch (JsonProcessingException | ClassCastException e) {
-            throw new FreshetException(ErrorKind.CORRUPT, "A stored value of the schema registry is not a JSON object", e);
+            throw new FreshetException(
+                    ErrorKind.CORRUPT, "A stored value of the schema registry is not a JSON object", e);
         }
     }
 
@@ -71,7 +73,8 @@ public final class Json {
         return value == null ? null : value.intValue();
     }
 
-    public static @Nullable JsonNode field(JsonNode object, String field, Predicate<JsonNode> isValid, String expected) {
+    public static @Nullable JsonNode field(
+            JsonNode object, String field, Predicate<JsonNode> isValid, String expected) {
         JsonNode value = object.get(field);
         if (value == null || value.isNull()) {
             return null;

@@ -18,7 +18,8 @@ public enum Level {
         try {
             return valueOf(text.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
-            throw ErrorCode.INVALID_LEVEL.because("Invalid compatibility level. Use one of " + Arrays.toString(values()));
+            throw ErrorCode.INVALID_LEVEL.because(
+                    "Invalid compatibility level. Use one of " + Arrays.toString(values()));
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.registry.model;
 
-
 /** Each context has its own IDs. */
 public record SchemaId(String context, int number) {
     @Override

@@ -59,7 +59,8 @@ public record Subject(String context, String name) {
                 : text;
         String context = bare.startsWith(".") ? bare : "." + bare;
         if (!CONTEXT.matcher(context).matches()) {
-            throw invalid(text, "a context has at most " + Limits.CONTEXT_LENGTH + " letters, digits, '.', '_' and '-'");
+            throw invalid(
+                    text, "a context has at most " + Limits.CONTEXT_LENGTH + " letters, digits, '.', '_' and '-'");
         }
         return context;
     }

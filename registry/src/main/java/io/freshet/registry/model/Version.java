@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.registry.model;
 
-
 /**
  * A version of a subject.
  *

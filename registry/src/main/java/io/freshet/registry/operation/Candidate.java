@@ -50,7 +50,7 @@ record Candidate(
             throw ApiError.invalidSchema("the field 'schema' is empty");
         }
         given.requireWithinLimits();
-        given.references().forEach(reference -> attempt.require(Action.READ, reference.target(context)));
+        given.references().forEach(reference -> requireUsable(attempt, reference.target(context)));
         References references = new References(attempt.state(), context, given);
         List<String> exact = references.describe(Fingerprints::text);
         String key = digest(given.type(), given.text(), exact);
@@ -65,23 +65,36 @@ record Candidate(
                 digest(
                         given.type(),
                         analysis.normalized(),
-                        references.describe(Fingerprints::normalized).stream().sorted().toList()),
+                        references.describe(Fingerprints::normalized).stream()
+                                .sorted()
+                                .toList()),
                 Fingerprints.digest(given.contract()));
         return new Candidate(stored, analysis.parsed(), fingerprints, references.texts(), references.targets());
+    }
+
+    /** Clients would follow an alias, which can change, and so give the referring schema another meaning. */
+    private static void requireUsable(Attempt attempt, Subject target) {
+        attempt.require(Action.READ, target);
+        if (!attempt.state().settings().resolve(target).equals(target)) {
+            throw ApiError.invalidSchema("it references the alias '" + target + "'. Reference the subject itself");
+        }
     }
 
     private static Analysis analyze(ParsedSchema schema, Definition given, Form form) {
         ParsedSchema normalized = schema.normalized();
         ParsedSchema chosen = form == Form.NORMALIZED ? normalized : schema;
-        return new Analysis(chosen, form == Form.AS_GIVEN ? given.text() : chosen.text(), chosen.identity(), normalized.identity());
+        return new Analysis(
+                chosen, form == Form.AS_GIVEN ? given.text() : chosen.text(), chosen.identity(), normalized.identity());
     }
 
     private static String digest(SchemaType type, String text, List<String> references) {
-        return Fingerprints.digest(Stream.concat(Stream.of(type.name(), text), references.stream()).toList());
+        return Fingerprints.digest(
+                Stream.concat(Stream.of(type.name(), text), references.stream()).toList());
     }
 
     Candidate withContract(Contract contract) {
-        return new Candidate(definition.withContract(contract), parsed, fingerprints.withContract(contract), references, targets);
+        return new Candidate(
+                definition.withContract(contract), parsed, fingerprints.withContract(contract), references, targets);
     }
 
     /** With the contract that a new version gets: absent parts come from the latest version, and the configuration adds to it. */
@@ -98,7 +111,8 @@ record Candidate(
         return Stream.of(Guids.of(definition), Guids.alternative(fingerprints))
                 .filter(guid -> state.schemas().isGuidAvailable(guid, fingerprints))
                 .findFirst()
-                .orElseThrow(() -> ErrorCode.NOT_PERMITTED.because(
-                        "An import has assigned the GUID of this schema to another one. Change its text or its metadata"));
+                .orElseThrow(
+                        () -> ErrorCode.NOT_PERMITTED.because(
+                                "An import has assigned the GUID of this schema to another one. Change its text or its metadata"));
     }
 }

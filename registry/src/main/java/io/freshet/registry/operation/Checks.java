@@ -45,7 +45,7 @@ public final class Checks {
         return clock.wallMs();
     }
 
-    /** Runs a step of parsing or comparing. Steps do not nest. The formats bound each step, so the time is checked between them. */
+    /** Runs a slow step. Steps do not nest. Each step is bounded, so the time is checked between them. */
     <T> T timed(Supplier<T> step) {
         if (spentNanos > Limits.CHECK_TIME.toNanos()) {
             throw ErrorCode.TOO_LARGE.because("Checking the schema took more than " + Limits.CHECK_TIME.toSeconds()
@@ -79,14 +79,17 @@ public final class Checks {
         Definition schema = candidate.definition();
         Map<String, String> references = new LinkedHashMap<>();
         candidate.references().forEach(reference -> references.put(reference.name(), reference.text()));
-        return ask(state, subject, name -> once(
-                List.of("rejection", name, candidate.fingerprints().text()),
-                () -> users.rejection(name, schema.type().name(), schema.text(), references)));
+        return ask(
+                state,
+                subject,
+                name -> once(
+                        List.of("rejection", name, candidate.fingerprints().text()),
+                        () -> timed(() -> users.rejection(name, schema.type().name(), schema.text(), references))));
     }
 
     /** Which topic or table needs the subject or one of its aliases. */
     Optional<String> need(State state, Subject subject) {
-        return ask(state, subject, name -> once(List.of("need", name), () -> users.need(name)));
+        return ask(state, subject, name -> once(List.of("need", name), () -> timed(() -> users.need(name))));
     }
 
     private static Optional<String> ask(State state, Subject subject, Function<String, Optional<String>> question) {

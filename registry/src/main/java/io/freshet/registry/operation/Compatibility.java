@@ -39,20 +39,22 @@ public final class Compatibility {
                 ? problems(attempt, subject, candidate, config)
                 : problems(attempt, version, candidate, config.level());
         return problems.isEmpty()
-                ? attempt.checks().rejection(attempt.state(), subject, candidate).stream().toList()
+                ? attempt.checks().rejection(attempt.state(), subject, candidate).stream()
+                        .toList()
                 : problems;
     }
 
     static void require(Attempt attempt, Subject subject, Candidate candidate, Config config) {
         List<String> problems = problems(attempt, subject, candidate, config);
         if (!problems.isEmpty()) {
-            throw ErrorCode.INCOMPATIBLE.because("Schema being registered is incompatible with an earlier schema for subject \""
-                    + subject + "\" (compatibility level " + config.level() + "): " + String.join("; ", problems));
+            throw ErrorCode.INCOMPATIBLE.because(
+                    "Schema being registered is incompatible with an earlier schema for subject \"" + subject
+                            + "\" (compatibility level " + config.level() + "): " + String.join("; ", problems));
         }
         Optional<String> rejection = attempt.checks().rejection(attempt.state(), subject, candidate);
         if (rejection.isPresent()) {
-            throw ErrorCode.INCOMPATIBLE.because(
-                    "Schema being registered is incompatible with a table for subject \"" + subject + "\": " + rejection.get());
+            throw ErrorCode.INCOMPATIBLE.because("Schema being registered is incompatible with a table for subject \""
+                    + subject + "\": " + rejection.get());
         }
     }
 
@@ -86,7 +88,11 @@ public final class Compatibility {
         Checks checks = attempt.checks();
         return checks.once(
                         List.of("property", id, name),
-                        () -> checks.timed(() -> Optional.ofNullable(attempt.state().schemas().definition(id).contract().property(name))))
+                        () -> checks.timed(() -> Optional.ofNullable(attempt.state()
+                                .schemas()
+                                .definition(id)
+                                .contract()
+                                .property(name))))
                 .orElse(null);
     }
 
@@ -94,28 +100,42 @@ public final class Compatibility {
         if (level == Level.NONE) {
             return List.of();
         }
-        String earlier = attempt.state().schemas().meaning(version.id()).fingerprints().text();
-        return attempt.checks().once(
-                List.of("comparison", version.number(), earlier, candidate.fingerprints().text(), level),
-                () -> compare(attempt, version, candidate, level));
+        String earlier =
+                attempt.state().schemas().meaning(version.id()).fingerprints().text();
+        return attempt.checks()
+                .once(
+                        List.of(
+                                "comparison",
+                                version.number(),
+                                earlier,
+                                candidate.fingerprints().text(),
+                                level),
+                        () -> compare(attempt, version, candidate, level));
     }
 
     private static List<String> compare(Attempt attempt, Version version, Candidate candidate, Level level) {
         Definition stored = attempt.state().schemas().definition(version.id());
         String name = "version " + version.number();
         if (stored.type() != candidate.definition().type()) {
-            return List.of("The new schema is of type " + candidate.definition().type() + ", but " + name + " is of type " + stored.type());
+            return List.of("The new schema is of type " + candidate.definition().type() + ", but " + name
+                    + " is of type " + stored.type());
         }
         ParsedSchema earlier = StoredSchemas.parse(attempt, version.id(), stored);
         List<String> problems = new ArrayList<>();
         if (level.isBackward()) {
-            attempt.checks().timed(() -> candidate.parsed().problemsReading(earlier))
+            attempt.checks()
+                    .timed(() -> candidate.parsed().problemsReading(earlier))
                     .forEach(problem -> problems.add("The new schema cannot read data of " + name + ": " + problem));
         }
         if (level.isForward()) {
-            attempt.checks().timed(() -> earlier.problemsReading(candidate.parsed()))
-                    .forEach(problem -> problems.add("A reader with " + name + " cannot read data of the new schema: " + problem));
+            attempt.checks()
+                    .timed(() -> earlier.problemsReading(candidate.parsed()))
+                    .forEach(problem ->
+                            problems.add("A reader with " + name + " cannot read data of the new schema: " + problem));
         }
-        return problems.stream().limit(MAX_PROBLEMS).map(problem -> ApiError.shorten(problem, MAX_PROBLEM_LENGTH)).toList();
+        return problems.stream()
+                .limit(MAX_PROBLEMS)
+                .map(problem -> ApiError.shorten(problem, MAX_PROBLEM_LENGTH))
+                .toList();
     }
 }

@@ -59,7 +59,10 @@ public final class Deletion {
             throw ErrorCode.SUBJECT_SOFT_DELETED.because(
                     "Subject '" + subject + "' was soft deleted. Set permanent=true to delete permanently");
         }
-        List<Version> versions = state.versions().newestFirst(subject).filter(version -> version.isDeleted() == isPermanent).toList();
+        List<Version> versions = state.versions()
+                .newestFirst(subject)
+                .filter(version -> version.isDeleted() == isPermanent)
+                .toList();
         requireUnused(attempt, subject, versions, isPermanent);
         int count = deleteSome(state, versions, isPermanent);
         if (count < versions.size()) {
@@ -78,7 +81,11 @@ public final class Deletion {
         int postponed = 0;
         while (!remaining.isEmpty() && state.transaction().sizeBytes() < COMMIT_BYTES) {
             Version version = remaining.remove();
-            if (isPermanent && state.schemas().referrers(version.subject(), version.number()).findAny().isPresent()) {
+            if (isPermanent
+                    && state.schemas()
+                            .referrers(version.subject(), version.number())
+                            .findAny()
+                            .isPresent()) {
                 if (++postponed > remaining.size()) {
                     throw new FreshetException(ErrorKind.CORRUPT, "The references of " + version + " form a cycle");
                 }
@@ -113,7 +120,8 @@ public final class Deletion {
                     .toList();
             if (!referrers.isEmpty()) {
                 throw ErrorCode.STILL_REFERENCED.because("One or more references exist to " + version
-                        + ". First delete the versions with the schema IDs " + referrers + (isPermanent ? " permanently" : ""));
+                        + ". First delete the versions with the schema IDs " + referrers
+                        + (isPermanent ? " permanently" : ""));
             }
         }
         Optional<String> need = isPermanent ? attempt.checks().need(state, subject) : Optional.empty();

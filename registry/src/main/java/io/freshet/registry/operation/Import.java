@@ -32,12 +32,14 @@ public final class Import {
         }
         addSchema(state, id, candidate, submission.guid());
         long createdMs = Objects.requireNonNullElseGet(submission.createdMs(), attempt.checks()::nowMs);
-        Version version = existing.orElse(new Version(subject, number, id, false, createdMs)).withDeleted(submission.isDeleted());
+        Version version = existing.orElse(new Version(subject, number, id, false, createdMs))
+                .withDeleted(submission.isDeleted());
         if (!existing.equals(Optional.of(version))) {
             state.settings().mode(subject).requireWritable(subject);
         }
         state.versions().put(version);
-        attempt.audit("imported " + version + " with ID " + id.number() + (version.isDeleted() ? " as soft-deleted" : ""));
+        attempt.audit(
+                "imported " + version + " with ID " + id.number() + (version.isDeleted() ? " as soft-deleted" : ""));
         return version;
     }
 
@@ -55,10 +57,11 @@ public final class Import {
         Optional<Schemas.Meaning> earlier = state.schemas().findMeaning(id);
         Optional<Versions.Use> use = state.versions().uses(id).findFirst();
         if (earlier.isPresent() && !earlier.get().fingerprints().meansTheSameAs(candidate.fingerprints())) {
-            String other = use.map(it -> "belongs to the schema of version " + it.version() + " of subject '" + it.subject() + "'")
+            String other = use.map(it ->
+                            "belongs to the schema of version " + it.version() + " of subject '" + it.subject() + "'")
                     .orElse("belonged to a schema that was deleted permanently");
-            throw ErrorCode.NOT_PERMITTED.because("Overwrite new schema with id " + id + " is not permitted: the ID " + other
-                    + ", which differs. Import into an empty context");
+            throw ErrorCode.NOT_PERMITTED.because("Overwrite new schema with id " + id + " is not permitted: the ID "
+                    + other + ", which differs. Import into an empty context");
         }
         if (earlier.isPresent() && guid != null && !guid.equals(earlier.get().guid())) {
             throw ErrorCode.NOT_PERMITTED.because("Cannot import ID " + id + " with GUID " + guid + ": it has GUID "

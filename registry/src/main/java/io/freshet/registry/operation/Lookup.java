@@ -20,7 +20,8 @@ public final class Lookup {
     private Lookup() {}
 
     /** Prefers the same identity to the same normalized form, and the same contract to one that the registry completed. */
-    public static Version find(Attempt attempt, Subject subject, Definition schema, boolean normalizes, boolean includesDeleted) {
+    public static Version find(
+            Attempt attempt, Subject subject, Definition schema, boolean normalizes, boolean includesDeleted) {
         State state = attempt.state();
         state.versions().requireSubject(subject, includesDeleted);
         Config config = state.settings().config(subject);
@@ -31,7 +32,9 @@ public final class Lookup {
                 candidate.completed(state, subject, config).fingerprints().contract()));
         List<Match> matches = matches(state, subject, wanted, includesDeleted);
         return first(matches, match -> match.hasContract(wanted))
-                .or(() -> first(matches, match -> completed.contains(match.fingerprints().contract())))
+                .or(() -> first(
+                        matches,
+                        match -> completed.contains(match.fingerprints().contract())))
                 .or(() -> first(matches, match -> wanted.contract().isEmpty()))
                 .orElseThrow(() -> ErrorCode.NO_SCHEMA.because("Schema not found"));
     }
@@ -41,7 +44,8 @@ public final class Lookup {
         Fingerprints wanted = candidate.fingerprints();
         return first(
                 matches(state, subject, wanted, false),
-                match -> match.hasContract(wanted) && (normalizes || match.fingerprints().meansTheSameAs(wanted)));
+                match -> match.hasContract(wanted)
+                        && (normalizes || match.fingerprints().meansTheSameAs(wanted)));
     }
 
     private record Match(Version version, Fingerprints fingerprints) {
@@ -55,8 +59,10 @@ public final class Lookup {
         return state.versions()
                 .resembling(subject, wanted)
                 .filter(version -> includesDeleted || !version.isDeleted())
-                .map(version -> new Match(version, state.schemas().meaning(version.id()).fingerprints()))
-                .sorted(Comparator.comparing((Match match) -> !match.fingerprints().text().equals(wanted.text()))
+                .map(version ->
+                        new Match(version, state.schemas().meaning(version.id()).fingerprints()))
+                .sorted(Comparator.comparing(
+                                (Match match) -> !match.fingerprints().text().equals(wanted.text()))
                         .thenComparing(match -> !match.fingerprints().identity().equals(wanted.identity()))
                         .thenComparing(match -> match.version().isDeleted()))
                 .toList();

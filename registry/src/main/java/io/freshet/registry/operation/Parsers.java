@@ -37,7 +37,9 @@ public final class Parsers {
             return cached.get();
         }
         ParsedSchema schema = formats.apply(definition.type()).parse(definition.text(), references);
-        long referenced = references.stream().mapToLong(reference -> reference.text().length()).sum();
+        long referenced = references.stream()
+                .mapToLong(reference -> reference.text().length())
+                .sum();
         add(key, new Cached(schema, MIN_ENTRY_LENGTH + definition.text().length() + referenced));
         return schema;
     }

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Resolves the direct and indirect references of one schema. As in the clients, the first reference with a name defines it. */
@@ -59,8 +58,10 @@ final class References {
         List<String> parts = new ArrayList<>();
         for (int i = 0; i < direct.size(); i++) {
             SchemaReference reference = direct.get(i);
-            String target = fingerprint.apply(state.schemas().meaning(targets.get(i).id()).fingerprints());
-            parts.add(String.join("\t", reference.name(), reference.subject(), Integer.toString(reference.version()), target));
+            String target = fingerprint.apply(
+                    state.schemas().meaning(targets.get(i).id()).fingerprints());
+            parts.add(String.join(
+                    "\t", reference.name(), reference.subject(), Integer.toString(reference.version()), target));
         }
         return parts;
     }
@@ -69,8 +70,9 @@ final class References {
         Subject subject = reference.target(context);
         Version target = state.versions()
                 .find(subject, reference.version(), reference.version() != Version.LATEST)
-                .orElseThrow(() -> ApiError.invalidSchema("the reference '" + reference.name() + "' needs version "
-                        + reference.version() + " of subject '" + subject + "', which does not exist. Register it first"));
+                .orElseThrow(() -> ApiError.invalidSchema(
+                        "the reference '" + reference.name() + "' needs version " + reference.version()
+                                + " of subject '" + subject + "', which does not exist. Register it first"));
         if (!names.add(reference.name())) {
             return target;
         }

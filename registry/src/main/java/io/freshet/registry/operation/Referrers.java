@@ -20,13 +20,18 @@ public final class Referrers {
     public static boolean isAnyReadable(Attempt attempt, Version target, int limit) {
         State state = attempt.state();
         Set<SchemaId> seen = new HashSet<>();
-        Queue<Versions.Use> targets = new ArrayDeque<>(List.of(new Versions.Use(target.subject(), target.number(), target.isDeleted())));
+        Queue<Versions.Use> targets =
+                new ArrayDeque<>(List.of(new Versions.Use(target.subject(), target.number(), target.isDeleted())));
         int examined = 0;
         while (!targets.isEmpty()) {
             Versions.Use next = targets.remove();
-            Iterator<SchemaId> referrers = state.schemas().referrers(next.subject(), next.version()).filter(seen::add).iterator();
+            Iterator<SchemaId> referrers = state.schemas()
+                    .referrers(next.subject(), next.version())
+                    .filter(seen::add)
+                    .iterator();
             while (referrers.hasNext()) {
-                Iterator<Versions.Use> uses = state.versions().uses(referrers.next()).iterator();
+                Iterator<Versions.Use> uses =
+                        state.versions().uses(referrers.next()).iterator();
                 while (uses.hasNext()) {
                     Versions.Use use = uses.next();
                     if (attempt.mayRead(use.subject())) {

@@ -29,8 +29,11 @@ public final class Registration {
         Definition schema = withText(state, subject, submission.schema());
         boolean isCopy = !schema.text().equals(submission.schema().text());
         Candidate given = Candidate.of(attempt, subject.context(), schema, Candidate.Form.of(normalizes));
-        Predicate<Version> isRequested = version -> submission.version() == 0 || submission.version() == version.number();
-        Optional<Version> known = isCopy ? Optional.empty() : Lookup.registered(state, subject, given, normalizes).filter(isRequested);
+        Predicate<Version> isRequested =
+                version -> submission.version() == 0 || submission.version() == version.number();
+        Optional<Version> known = isCopy
+                ? Optional.empty()
+                : Lookup.registered(state, subject, given, normalizes).filter(isRequested);
         if (known.isPresent()) {
             return new Result(requireId(known.get(), submission), false);
         }
@@ -66,8 +69,9 @@ public final class Registration {
     private static void requireOpen(Subject subject, Mode mode, Submission submission) {
         mode.requireWritable(subject);
         if (mode == Mode.IMPORT) {
-            throw ErrorCode.NOT_PERMITTED.because("Subject '" + subject + "' is in import mode, so a new schema needs an ID."
-                    + " Register it in the source registry, or set the mode READWRITE when the import is complete");
+            throw ErrorCode.NOT_PERMITTED.because(
+                    "Subject '" + subject + "' is in import mode, so a new schema needs an ID."
+                            + " Register it in the source registry, or set the mode READWRITE when the import is complete");
         }
         if (submission.id() > 0 || submission.isDeleted()) {
             throw ErrorCode.NOT_PERMITTED.because("Subject '" + subject
@@ -75,11 +79,13 @@ public final class Registration {
         }
     }
 
-    private static Version add(Attempt attempt, Subject subject, Candidate candidate, Config config, int requestedVersion) {
+    private static Version add(
+            Attempt attempt, Subject subject, Candidate candidate, Config config, int requestedVersion) {
         State state = attempt.state();
         int number = nextVersion(state, subject);
         if (requestedVersion > 0 && requestedVersion != number) {
-            throw ApiError.invalidSchema("the next version of subject '" + subject + "' is " + number + ", not " + requestedVersion);
+            throw ApiError.invalidSchema(
+                    "the next version of subject '" + subject + "' is " + number + ", not " + requestedVersion);
         }
         for (Version target : candidate.targets()) {
             if (target.isDeleted()) {
@@ -88,12 +94,19 @@ public final class Registration {
         }
         candidate.definition().requireWithinLimits();
         Compatibility.require(attempt, subject, candidate, config);
-        SchemaId id = state.schemas().find(subject.context(), candidate.fingerprints()).orElseGet(() -> {
-            SchemaId next = state.contexts().nextId(subject.context());
-            state.schemas().add(next, new Schemas.Meaning(candidate.guid(state), candidate.fingerprints()), candidate.definition());
-            return next;
-        });
-        Version version = new Version(subject, number, id, false, attempt.checks().nowMs());
+        SchemaId id = state.schemas()
+                .find(subject.context(), candidate.fingerprints())
+                .orElseGet(() -> {
+                    SchemaId next = state.contexts().nextId(subject.context());
+                    state.schemas()
+                            .add(
+                                    next,
+                                    new Schemas.Meaning(candidate.guid(state), candidate.fingerprints()),
+                                    candidate.definition());
+                    return next;
+                });
+        Version version =
+                new Version(subject, number, id, false, attempt.checks().nowMs());
         state.versions().put(version);
         attempt.audit("registered " + version + " with ID " + id.number());
         return version;
@@ -102,7 +115,8 @@ public final class Registration {
     static int nextVersion(State state, Subject subject) {
         int max = state.versions().summary(subject).maxVersion();
         if (max == Integer.MAX_VALUE) {
-            throw ErrorCode.NOT_PERMITTED.because("Subject '" + subject + "' has used the maximum version number. Use another subject");
+            throw ErrorCode.NOT_PERMITTED.because(
+                    "Subject '" + subject + "' has used the maximum version number. Use another subject");
         }
         return max + 1;
     }

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.registry.operation;
 
-import io.freshet.common.registry.RegistryCaller.Action;
 import io.freshet.registry.format.ParsedSchema;
 import io.freshet.registry.model.Definition;
 import io.freshet.registry.model.SchemaId;
-import io.freshet.registry.model.SchemaType;
 
 /** Parses schemas that are already registered. */
 public final class StoredSchemas {
@@ -24,9 +22,11 @@ public final class StoredSchemas {
     static ParsedSchema parse(Attempt attempt, SchemaId id, Definition schema) {
         Checks checks = attempt.checks();
         String key = attempt.state().schemas().meaning(id).fingerprints().text();
-        return checks.parsers().cached(key).orElseGet(() -> checks.timed(() -> {
-            References references = new References(attempt.state(), id.context(), schema);
-            return checks.parsers().parse(key, schema, references.texts());
-        }));
+        return checks.parsers()
+                .cached(key)
+                .orElseGet(() -> checks.timed(() -> {
+                    References references = new References(attempt.state(), id.context(), schema);
+                    return checks.parsers().parse(key, schema, references.texts());
+                }));
     }
 }

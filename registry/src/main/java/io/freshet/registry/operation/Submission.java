@@ -18,14 +18,21 @@ import org.jspecify.annotations.Nullable;
  * @param guid only for an import, like the remaining components
  */
 public record Submission(
-        Definition schema, int id, int version, @Nullable String guid, @Nullable Long createdMs, boolean isDeleted) {
+        Definition schema,
+        int id,
+        int version,
+        @Nullable String guid,
+        @Nullable Long createdMs,
+        boolean isDeleted) {
 
     public static Submission of(JsonNode body) {
-        if (!body.path("schemaTagsToAdd").isEmpty() || !body.path("schemaTagsToRemove").isEmpty()) {
+        if (!body.path("schemaTagsToAdd").isEmpty()
+                || !body.path("schemaTagsToRemove").isEmpty()) {
             throw ApiError.unsupported("editing tags. Put the tags into the schema or its metadata");
         }
         String guid = Json.text(body, "guid");
-        JsonNode createdMs = Json.field(body, "ts", value -> value.isIntegralNumber() && value.canConvertToLong(), "an integer");
+        JsonNode createdMs =
+                Json.field(body, "ts", value -> value.isIntegralNumber() && value.canConvertToLong(), "an integer");
         JsonNode isDeleted = Json.field(body, "deleted", JsonNode::isBoolean, "true or false");
         return new Submission(
                 Definition.of(body),
@@ -33,7 +40,9 @@ public record Submission(
                 positive(body, "version"),
                 guid == null || guid.isEmpty()
                         ? null
-                        : Guids.parse(guid).orElseThrow(() -> ErrorCode.INVALID_REQUEST.because("The field 'guid' must be a UUID")),
+                        : Guids.parse(guid)
+                                .orElseThrow(
+                                        () -> ErrorCode.INVALID_REQUEST.because("The field 'guid' must be a UUID")),
                 createdMs == null ? null : createdMs.longValue(),
                 isDeleted != null && isDeleted.booleanValue());
     }

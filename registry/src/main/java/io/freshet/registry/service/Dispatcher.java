@@ -84,19 +84,21 @@ final class Dispatcher implements RegistryService {
     private void start(Exchange exchange, RoutedRequest request) {
         int length = request.request().body().length();
         boolean converts = !request.format().isEmpty();
-        ExecutorService readers = converts ? conversions : reads;
+        Executor quick = converts ? conversions : lookups;
+        Executor thorough = converts ? conversions : reads;
+        Runnable lookUpLatest = () -> {
+            admit(exchange, length);
+            catchUp(exchange, () -> tryLocally(exchange, quick, () -> decide(exchange, thorough)));
+        };
         if (request.kind() == Route.Kind.LOOKUP && length == 0) {
-            tryLocally(exchange, converts ? conversions : lookups, () -> {
-                admit(exchange, 0);
-                serveLatest(exchange, readers);
-            });
+            tryLocally(exchange, quick, lookUpLatest);
             return;
         }
         admit(exchange, length);
         switch (request.kind()) {
-            case LOOKUP, READ, WRITE -> serveLatest(exchange, readers);
-            case SEARCH -> tryLocally(exchange, checks, () -> serveLatest(exchange, checks));
-            case CHECK, REGISTER -> serveLatest(exchange, checks);
+            case LOOKUP, READ -> catchUp(exchange, () -> decide(exchange, thorough));
+            case SEARCH -> tryLocally(exchange, checks, () -> catchUp(exchange, () -> decide(exchange, checks)));
+            case DECISION -> catchUp(exchange, () -> decide(exchange, checks));
         }
     }
 
@@ -106,8 +108,10 @@ final class Dispatcher implements RegistryService {
         pending.add(exchange);
         Scheduler.Cancellable timeout = timer.schedule(
                 requestTime.toMillis(),
-                () -> exchange.fail(ErrorCode.TIMED_OUT.because("The request timed out after " + requestTime.toSeconds()
-                        + " s; a change may still take effect. Retry, and check the metadata quorum and the object store")));
+                () -> exchange.fail(
+                        ErrorCode.TIMED_OUT.because(
+                                "The request timed out after " + requestTime.toSeconds()
+                                        + " s; a change may still take effect. Retry, and check the metadata quorum and the object store")));
         var unused = exchange.response().whenComplete((response, failure) -> {
             timeout.cancel();
             pending.remove(exchange);
@@ -135,9 +139,20 @@ final class Dispatcher implements RegistryService {
         }));
     }
 
+    /** No thread waits for the store. {@code next} may run on one of the store's threads, so it must only hand over. */
+    private void catchUp(Exchange exchange, Runnable next) {
+        var unused = store.catchUp()
+                .whenComplete((done, failure) -> guarded(exchange, () -> {
+                    if (failure != null) {
+                        throw Errors.unavailable("Cannot read the latest state of the schema registry", failure);
+                    }
+                    next.run();
+                }));
+    }
+
     /** A change is first decided here, so that the writer finds the results of its slow checks. */
-    private void serveLatest(Exchange exchange, Executor threads) {
-        Runnable decide = () -> {
+    private void decide(Exchange exchange, Executor threads) {
+        threads.execute(() -> guarded(exchange, () -> {
             Exchange.Decision decision;
             try (View view = store.view()) {
                 decision = exchange.decide(view, false);
@@ -147,12 +162,6 @@ final class Dispatcher implements RegistryService {
             } else {
                 writer.submit(exchange);
             }
-        };
-        var unused = store.catchUp().whenComplete((done, failure) -> guarded(exchange, () -> {
-            if (failure != null) {
-                throw Errors.unavailable("Cannot read the latest state of the schema registry", failure);
-            }
-            threads.execute(() -> guarded(exchange, decide));
         }));
     }
 

@@ -17,10 +17,13 @@ final class Errors {
     private Errors() {}
 
     static Response response(Throwable failure) {
-        ApiError error = FreshetException.unwrap(failure) instanceof ApiError known ? known : convert(FreshetException.of(failure));
+        ApiError error = FreshetException.unwrap(failure) instanceof ApiError known
+                ? known
+                : convert(FreshetException.of(failure));
         return new Response(
                 error.code().status(),
-                Json.write(Json.object().put("error_code", error.code().number()).put("message", error.getMessage())));
+                Json.write(
+                        Json.object().put("error_code", error.code().number()).put("message", error.getMessage())));
     }
 
     static ApiError busy() {
@@ -28,7 +31,8 @@ final class Errors {
     }
 
     static ApiError stopping() {
-        return ErrorCode.STORE_FAILED.because("The schema registry of this broker is stopping. Retry on another broker");
+        return ErrorCode.STORE_FAILED.because(
+                "The schema registry of this broker is stopping. Retry on another broker");
     }
 
     /** A failure of the store or of the tables is never the client's fault, whatever its kind. */

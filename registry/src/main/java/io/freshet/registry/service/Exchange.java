@@ -65,7 +65,9 @@ final class Exchange {
 
     void audit(Decision decision, String suffix) {
         if (!decision.changesNothing()) {
-            decision.attempt().audited().forEach(change -> request.request().caller().audit(change + suffix));
+            decision.attempt()
+                    .audited()
+                    .forEach(change -> request.request().caller().audit(change + suffix));
         }
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.registry.service;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.common.registry.RegistryStore;
 import io.freshet.common.registry.RegistryStore.Change;
 import io.freshet.common.registry.RegistryStore.View;
@@ -37,7 +39,10 @@ final class Writer implements AutoCloseable {
     private final ExecutorService thread = Threads.pool("registry-writer", 1, 1);
 
     /** Either a decision or a failure. Both may depend on earlier changes of the batch, so they count only after its commit. */
-    private record Outcome(Exchange exchange, Exchange.@Nullable Decision decision, @Nullable Throwable failure) {}
+    private record Outcome(
+            Exchange exchange,
+            Exchange.@Nullable Decision decision,
+            @Nullable Throwable failure) {}
 
     Writer(RegistryStore store, Duration timeout) {
         this.store = store;
@@ -114,9 +119,11 @@ final class Writer implements AutoCloseable {
         try {
             return Waiting.on("The commit", timeout, store.commit(revision, changes));
         } catch (RuntimeException e) {
-            ApiError error = Errors.unavailable("The change may not have been stored; retry it", e);
+            boolean isRejected = FreshetException.of(e).kind() == ErrorKind.INVALID;
+            ApiError error = Errors.unavailable(
+                    isRejected ? "The change was not stored" : "The change may not have been stored; retry it", e);
             for (Outcome outcome : outcomes) {
-                if (outcome.decision() != null) {
+                if (outcome.decision() != null && !isRejected) {
                     outcome.exchange().audit(outcome.decision(), " (outcome unknown)");
                 }
                 outcome.exchange().fail(error);

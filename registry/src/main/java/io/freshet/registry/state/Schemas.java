@@ -8,9 +8,8 @@ import io.freshet.registry.model.Definition;
 import io.freshet.registry.model.Fingerprints;
 import io.freshet.registry.model.Json;
 import io.freshet.registry.model.SchemaId;
-import io.freshet.registry.model.Subject;
 import io.freshet.registry.model.SchemaReference;
-import io.freshet.registry.model.Version;
+import io.freshet.registry.model.Subject;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,8 @@ public final class Schemas {
     }
 
     public Optional<Meaning> findMeaning(SchemaId id) {
-        return read(Keys.of(Keys.ID, id)).map(json -> new Meaning(json.path("guid").asText(), Fingerprints.of(json)));
+        return read(Keys.of(Keys.ID, id))
+                .map(json -> new Meaning(json.path("guid").asText(), Fingerprints.of(json)));
     }
 
     /** Of an ID that a version uses. */
@@ -62,6 +62,10 @@ public final class Schemas {
     /** The existing schemas that reference a version directly. */
     public Stream<SchemaId> referrers(Subject subject, int version) {
         return store.stream(Keys.of(Keys.REFERRER, subject, version)).map(Keys::lastId);
+    }
+
+    public boolean isReferenced(Subject subject) {
+        return store.stream(Keys.of(Keys.REFERRER, subject)).findAny().isPresent();
     }
 
     /** Stores a schema that does not exist. The caller adds a version that uses it. */
@@ -103,6 +107,7 @@ public final class Schemas {
     }
 
     private static FreshetException missing(SchemaId id) {
-        return new FreshetException(ErrorKind.CORRUPT, "Schema " + id + " is in use, but the store does not contain it");
+        return new FreshetException(
+                ErrorKind.CORRUPT, "Schema " + id + " is in use, but the store does not contain it");
     }
 }

@@ -21,7 +21,8 @@ public final class Settings {
     }
 
     public Optional<Config> ownConfig(Subject scope) {
-        return Optional.ofNullable(store.get(Keys.of(Keys.CONFIG, scope))).map(value -> new Config(Json.ofStored(value)));
+        return Optional.ofNullable(store.get(Keys.of(Keys.CONFIG, scope)))
+                .map(value -> new Config(Json.ofStored(value)));
     }
 
     /** Each field comes from the narrowest scope that sets it. */
@@ -74,7 +75,10 @@ public final class Settings {
     }
 
     public Mode mode(Subject scope) {
-        List<Mode> modes = scope.scopes().stream().map(this::ownMode).flatMap(Optional::stream).toList();
+        List<Mode> modes = scope.scopes().stream()
+                .map(this::ownMode)
+                .flatMap(Optional::stream)
+                .toList();
         if (modes.contains(Mode.READONLY_OVERRIDE)) {
             return Mode.READONLY_OVERRIDE;
         }

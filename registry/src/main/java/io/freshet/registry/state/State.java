@@ -11,8 +11,8 @@ public record State(Transaction transaction, Contexts contexts, Schemas schemas,
     public static State of(View view) {
         String layout = view.get(Keys.of(Keys.LAYOUT));
         if (layout != null && !layout.equals(LAYOUT)) {
-            throw ErrorCode.STORE_FAILED.because(
-                    "The schema registry is stored in layout " + layout + ", which this broker cannot read. Upgrade it");
+            throw ErrorCode.STORE_FAILED.because("The schema registry is stored in layout " + layout
+                    + ", which this broker cannot read. Upgrade it");
         }
         Transaction transaction = new Transaction(view);
         Contexts contexts = new Contexts(transaction);

@@ -118,7 +118,8 @@ public final class Versions {
         Summary before = summary(version.subject());
         Optional<Version> stored = find(version.subject(), version.number(), true);
         int count = before.count() + exists - (stored.isPresent() ? 1 : 0);
-        int liveCount = before.liveCount() + isLive - (stored.isEmpty() || stored.get().isDeleted() ? 0 : 1);
+        int liveCount =
+                before.liveCount() + isLive - (stored.isEmpty() || stored.get().isDeleted() ? 0 : 1);
         if (count > Limits.VERSIONS_PER_SUBJECT) {
             throw ErrorCode.TOO_LARGE.because("Subject '" + version.subject() + "' has " + Limits.VERSIONS_PER_SUBJECT
                     + " versions, which is the limit. Delete unused versions permanently");
@@ -145,13 +146,21 @@ public final class Versions {
     private static Summary summary(Subject subject, String value) {
         JsonNode json = Json.ofStored(value);
         return new Summary(
-                subject, json.path("count").asInt(), json.path("liveCount").asInt(), json.path("maxVersion").asInt());
+                subject,
+                json.path("count").asInt(),
+                json.path("liveCount").asInt(),
+                json.path("maxVersion").asInt());
     }
 
     private static Version version(Subject subject, int number, String value) {
         JsonNode json = Json.ofStored(value);
         SchemaId id = new SchemaId(subject.context(), json.path("id").asInt());
-        return new Version(subject, number, id, json.path(DELETED).asBoolean(), json.path("ts").asLong());
+        return new Version(
+                subject,
+                number,
+                id,
+                json.path(DELETED).asBoolean(),
+                json.path("ts").asLong());
     }
 
     private static String key(Subject subject, int number) {
