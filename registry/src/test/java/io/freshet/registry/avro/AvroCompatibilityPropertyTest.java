@@ -67,6 +67,8 @@ class AvroCompatibilityPropertyTest {
             throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         new GenericDatumWriter<>(writer).write(value, EncoderFactory.get().directBinaryEncoder(bytes, null));
+        // Avro 1.12 checks the remaining bytes against the size of the promoted elements of a collection.
+        bytes.write(new byte[256]);
         try {
             Object decoded = new GenericDatumReader<>(writer, reader, new GenericData())
                     .read(null, DecoderFactory.get().binaryDecoder(bytes.toByteArray(), null));
