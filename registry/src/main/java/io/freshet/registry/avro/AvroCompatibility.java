@@ -110,10 +110,19 @@ final class AvroCompatibility {
             steps.take(1 + field.aliases().size());
             field.aliases().forEach(alias -> renamed.put(alias, field.name()));
         }
+        boolean appliesAliases = reader.getFullName().equals(writer.getFullName())
+                || reader.getAliases().contains(writer.getFullName());
         Map<String, Schema.Field> written = new HashMap<>();
         steps.take(writer.getFields().size());
         for (Schema.Field field : writer.getFields()) {
             String name = renamed.getOrDefault(field.name(), field.name());
+            if (!appliesAliases && !name.equals(field.name())) {
+                report(
+                        "ALIAS_NOT_APPLIED",
+                        path(pair, name),
+                        "the field's alias has no effect, because the record's full name changed too. Add "
+                                + writer.getFullName() + " to the aliases of " + reader.getFullName());
+            }
             Schema.Field other = written.put(name, field);
             if (other != null) {
                 report(

@@ -120,6 +120,19 @@ class AvroFormatTest {
     }
 
     @Test
+    void fieldAliasesNeedTheFullNameOfTheRecord() {
+        ParsedSchema writer = parse(record("old.R", "{'name':'f','type':'int'}"));
+        String reader = record("moved.R", "{'name':'g','type':'int','aliases':['f']}");
+        assertThat(parse(reader).problemsReading(writer))
+                .singleElement()
+                .asString()
+                .startsWith("ALIAS_NOT_APPLIED at field 'g'");
+        assertThat(parse(reader.replace("'fields'", "'aliases':['old.R'],'fields'"))
+                        .problemsReading(writer))
+                .isEmpty();
+    }
+
+    @Test
     void reportsAProblemOnceThatExponentiallyManyPathsReach() {
         String text = record("T0", "{'name':'leaf','type':'int'}");
         for (int i = 1; i <= 100; i++) {
