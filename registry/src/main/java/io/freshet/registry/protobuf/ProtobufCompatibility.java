@@ -172,7 +172,8 @@ final class ProtobufCompatibility {
                 report(
                         "MULTIPLE_FIELDS_MOVED_TO_ONEOF",
                         "The writer may set both " + name(first) + " and " + name(source) + ", but the reader's oneof "
-                                + choice.getName() + " keeps only one; move at most one existing field into a new oneof");
+                                + choice.getName()
+                                + " keeps only one; move at most one existing field into a new oneof");
             }
         }
     }
@@ -245,7 +246,8 @@ final class ProtobufCompatibility {
             List<FieldDescriptor> entry = field.getMessageType().getFields();
             return "map<" + type(entry.get(0)) + ", " + type(entry.get(1)) + ">";
         }
-        return (field.isRepeated() ? "repeated " : "") + (kind(field).equals("scalar") ? "" : kind(field) + " ")
+        return (field.isRepeated() ? "repeated " : "")
+                + (kind(field).equals("scalar") ? "" : kind(field) + " ")
                 + type(field);
     }
 
