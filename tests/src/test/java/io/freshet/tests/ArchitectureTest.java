@@ -180,9 +180,13 @@ class ArchitectureTest {
                         "io.freshet.schema.client..", // called on the threads of tables and of schema lookups
                         "io.freshet.table..") // Iceberg blocks, so that module has threads of its own
                 .and()
-                .doNotHaveSimpleName("QuorumCatalogStore") // these two are called on those threads
+                .doNotHaveSimpleName("QuorumCatalogStore") // these four are called on those threads
                 .and()
                 .doNotHaveSimpleName("LazyTableService")
+                .and()
+                .doNotHaveSimpleName("TopicRegistry")
+                .and()
+                .doNotHaveSimpleName("TableSchemaUsers")
                 .should(callOneOf(BLOCKING_CALLS, Set.of("close")))
                 .because("a blocked event loop or metadata thread stops every client; compose futures instead")
                 .check(PRODUCT);
