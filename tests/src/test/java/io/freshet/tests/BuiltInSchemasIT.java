@@ -21,8 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -175,6 +178,11 @@ class BuiltInSchemasIT {
         accepted(send("DELETE", "/subjects/checked-value", ""));
         assertThat(send("DELETE", "/subjects/checked-value?permanent=true", "").body())
                 .contains("table.schema.policy=none");
+        accepted(register(":.eu:checked-value", order("euros", "int")));
+        accepted(send("DELETE", "/subjects/:.eu:checked-value", ""));
+        assertThat(send("DELETE", "/subjects/:.eu:checked-value?permanent=true", "")
+                        .body())
+                .contains("table.schema.policy=none");
 
         // Paused, so that these tables are not created.
         Map<String, String> table =
@@ -187,5 +195,37 @@ class BuiltInSchemasIT {
         accepted(register("external-value", "\"string\""));
         accepted(send("DELETE", "/subjects/external-value", ""));
         accepted(send("DELETE", "/subjects/external-value?permanent=true", ""));
+    }
+
+    @Test
+    void aTopicLeavesAnExternalRegistryOnlyOnRequest() throws Exception {
+        String key = "table.schema.registry";
+        String url = "http://" + server.http() + "/registry/contexts/.other";
+        clients.createTopic("moved", 1, Map.of("table.value.format", "avro", "table.schema.policy", "id", key, url));
+        int id = accepted(register("moved-value", order("amount", "int")))
+                .path("id")
+                .asInt();
+
+        for (AlterConfigOp.OpType type : List.of(AlterConfigOp.OpType.DELETE, AlterConfigOp.OpType.SET)) {
+            assertThatThrownBy(() -> alter("moved", key, type, ""))
+                    .hasMessageContainingAll("freshet schemas import", key + "=built-in");
+        }
+        alter("moved", key, AlterConfigOp.OpType.SET, "built-in");
+        try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> producer.send(seven("moved", id)).get().hasOffset());
+        }
+        alter("moved", key, AlterConfigOp.OpType.DELETE, "");
+    }
+
+    private void alter(String topic, String key, AlterConfigOp.OpType type, String value) throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                            List.of(new AlterConfigOp(new ConfigEntry(key, value), type))))
+                    .all()
+                    .get();
+        }
     }
 }

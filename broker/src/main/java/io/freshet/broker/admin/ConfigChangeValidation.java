@@ -122,11 +122,22 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
 
     /** An unchanged URL does not block other changes of the topic. It is checked again wherever it is used. */
     private void validateRegistry(Map<String, String> newConfigs, Map<String, String> existingConfigs) {
-        String url = newConfigs.getOrDefault(TableKeys.SCHEMA_REGISTRY, "");
-        if (!url.equals(existingConfigs.get(TableKeys.SCHEMA_REGISTRY))) {
+        Map<String, String> settings = TableKeys.settings(newConfigs);
+        String url = settings.getOrDefault(TableKeys.SCHEMA_REGISTRY, "");
+        String existingUrl = TableKeys.settings(existingConfigs).getOrDefault(TableKeys.SCHEMA_REGISTRY, "");
+        if (!url.equals(existingUrl)) {
             registries.rejection(url).ifPresent(reason -> {
                 throw new InvalidConfigurationException(reason);
             });
+        }
+        // A client that reads all configurations and writes them back drops the URL, because it is a secret.
+        boolean isUrlDropped = !existingUrl.isBlank()
+                && newConfigs.getOrDefault(TableKeys.SCHEMA_REGISTRY, "").isBlank();
+        if (isUrlDropped && TableKeys.usesBuiltInRegistry(settings)) {
+            throw new InvalidConfigurationException(TableKeys.SCHEMA_REGISTRY
+                    + " cannot be removed while the topic has a format with schemas, because its schema IDs can belong"
+                    + " to other schemas in the built-in registry. To change registries, run freshet schemas import,"
+                    + " and then set " + TableKeys.SCHEMA_REGISTRY + "=" + TableKeys.BUILT_IN_REGISTRY);
         }
     }
 

@@ -33,6 +33,9 @@ public final class TableKeys {
     public static final String PAUSE = "table.pause";
     public static final String SCHEMA_REGISTRY = "table.schema.registry";
 
+    /** The value of {@link #SCHEMA_REGISTRY} that confirms a change from an external registry to the built-in one. */
+    public static final String BUILT_IN_REGISTRY = "built-in";
+
     public static final String SCHEMA_POLICY = "table.schema.policy";
 
     private static final String FORMER_PREFIX = "automq.table.topic.";
@@ -124,7 +127,8 @@ public final class TableKeys {
                     PASSWORD,
                     "",
                     MEDIUM,
-                    "The URL of an external, Confluent-compatible schema registry. If empty, the built-in registry is used.")
+                    "The URL of an external, Confluent-compatible schema registry. If empty, the built-in registry is"
+                            + " used. To change a topic from a URL to the built-in registry, set built-in.")
             .define(
                     "table.schema.subject",
                     STRING,
@@ -194,7 +198,7 @@ public final class TableKeys {
 
     /**
      * What a topic's configuration says about its table, by the names of {@link #TOPIC_CONFIG_DEF}; these are stronger than aliases. Names
-     * that nobody knows stay.
+     * that nobody knows stay. {@link #BUILT_IN_REGISTRY} becomes an empty URL.
      */
     public static Map<String, String> settings(Map<String, String> configs) {
         Map<String, String> settings = new TreeMap<>();
@@ -208,6 +212,7 @@ public final class TableKeys {
                 settings.put(name, value);
             }
         });
+        settings.computeIfPresent(SCHEMA_REGISTRY, (name, url) -> url.strip().equals(BUILT_IN_REGISTRY) ? "" : url);
         return settings;
     }
 

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Adds a version with the text, ID, number and GUID that another registry gave it. Nothing is checked for compatibility. */
 public final class Import {
+    private static final String ID_IS_TAKEN =
+            ". An ID is never reassigned, so keep the topics that use it on the source registry, or import into a new cluster";
+
     private Import() {}
 
     public static Version add(Attempt attempt, Subject subject, Submission submission) {
@@ -28,7 +31,7 @@ public final class Import {
         Optional<Version> existing = state.versions().find(subject, number, true);
         if (existing.isPresent() && !existing.get().id().equals(id)) {
             throw ErrorCode.NOT_PERMITTED.because("Cannot import ID " + id + " as " + existing.get() + ", which has ID "
-                    + existing.get().id() + ". Import into an empty context");
+                    + existing.get().id() + ". If no record needs that version, delete it permanently and retry");
         }
         addSchema(state, id, candidate, submission.guid());
         long createdMs = Objects.requireNonNullElseGet(submission.createdMs(), attempt.checks()::nowMs);
@@ -61,11 +64,11 @@ public final class Import {
                             "belongs to the schema of version " + it.version() + " of subject '" + it.subject() + "'")
                     .orElse("belonged to a schema that was deleted permanently");
             throw ErrorCode.NOT_PERMITTED.because("Overwrite new schema with id " + id + " is not permitted: the ID "
-                    + other + ", which differs. Import into an empty context");
+                    + other + ", which differs" + ID_IS_TAKEN);
         }
         if (earlier.isPresent() && guid != null && !guid.equals(earlier.get().guid())) {
             throw ErrorCode.NOT_PERMITTED.because("Cannot import ID " + id + " with GUID " + guid + ": it has GUID "
-                    + earlier.get().guid() + ". Import into an empty context");
+                    + earlier.get().guid() + ID_IS_TAKEN);
         }
         if (use.isPresent()) {
             return;

@@ -35,12 +35,14 @@ class ImportTest extends RegistryFixture {
         client.importSchema("s", "'int'", "'id':1,'version':1,'guid':'" + GUID + "'")
                 .json();
 
-        client.importSchema("t", "'long'", "'id':1").fails(42205, "subject 's'");
+        client.importSchema("t", "'long'", "'id':1")
+                .fails(42205, "subject 's', which differs. An ID is never reassigned, so keep the topics");
         client.importSchema("t", "'int'", "'id':1,'metadata':{'properties':{'k':'v'}}")
                 .fails(42205);
         client.importSchema("t", "'int'", "'id':1,'guid':'" + GUID.replace('0', '1') + "'")
                 .fails(42205, "GUID");
-        client.importSchema("s", "'int'", "'id':2,'version':1").fails(42205, "which has ID 1");
+        client.importSchema("s", "'int'", "'id':2,'version':1")
+                .fails(42205, "which has ID 1. If no record needs that version, delete it permanently");
         client.importSchema(":.c:t", "'long'", "'id':2,'guid':'" + GUID + "'").fails(42205, "GUID");
         client.purge("s");
         client.importSchema("s", "'long'", "'id':1").fails(42205, "deleted permanently");

@@ -132,9 +132,10 @@ record ConsoleWiring(
                 .image()
                 .configs()
                 .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic));
-        String registry = TableKeys.usesBuiltInRegistry(TableKeys.settings(configs))
+        Map<String, String> settings = TableKeys.settings(configs);
+        String registry = TableKeys.usesBuiltInRegistry(settings)
                 ? ""
-                : configs.getOrDefault(TableKeys.SCHEMA_REGISTRY, fallback);
+                : settings.getOrDefault(TableKeys.SCHEMA_REGISTRY, fallback);
         Optional<String> rejection = registry.equals(fallback)
                 ? Optional.empty()
                 : AllowedRegistries.of(context.config().kafka()).rejection(registry);

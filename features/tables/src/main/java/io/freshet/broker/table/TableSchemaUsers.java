@@ -69,7 +69,6 @@ final class TableSchemaUsers implements SchemaUsers {
     /** Catches up with the quorum first, because a permanent deletion cannot be undone. */
     @Override
     public Optional<String> need(String qualified) {
-        String subject = TopicSubjects.unqualified(qualified);
         Waiting.on(
                 "Reading topics from the metadata quorum",
                 TIMEOUT,
@@ -78,7 +77,9 @@ final class TableSchemaUsers implements SchemaUsers {
         for (String topic : image.topics().topicsByName().keySet()) {
             Map<String, String> settings = TableKeys.settings(
                     image.configs().configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
-            Optional<String> need = need(new TopicSubjects(topic, settings), subject);
+            TopicSubjects subjects = new TopicSubjects(topic, settings);
+            Optional<String> need = need(subjects, TopicSubjects.unqualified(qualified))
+                    .or(() -> need(subjects, TopicSubjects.withoutContext(qualified)));
             if (need.isPresent()) {
                 return need;
             }

@@ -58,6 +58,11 @@ record TopicSubjects(String topic, Map<String, String> settings) {
         return subject.startsWith(":.:") ? subject.substring(":.:".length()) : subject;
     }
 
+    /** A lookup by ID finds a topic's subject in any context. */
+    static String withoutContext(String subject) {
+        return subject.startsWith(":.") ? subject.substring(subject.indexOf(':', 1) + 1) : subject;
+    }
+
     private boolean isBuiltIn() {
         return setting(TableKeys.SCHEMA_REGISTRY).isEmpty();
     }

@@ -20,6 +20,7 @@ final class IdReservation {
     /** The version with the highest ID of each context. */
     private final Map<String, SchemaVersion> highest = new HashMap<>();
 
+    private final Map<String, Integer> reserved = new HashMap<>();
     private int highestId;
 
     /** @param leavesGap whether the source continues to assign IDs */
@@ -29,11 +30,13 @@ final class IdReservation {
         this.leavesGap = leavesGap;
     }
 
+    /** Call it before the version is copied. Otherwise the target would assign the ID after it, which the source assigns too. */
     void observe(SchemaVersion version) {
-        highest.merge(
-                SchemaVersion.contextOf(version.key().subject()),
-                version,
-                (one, other) -> one.id() >= other.id() ? one : other);
+        String context = SchemaVersion.contextOf(version.key().subject());
+        highest.merge(context, version, (one, other) -> one.id() >= other.id() ? one : other);
+        if (leavesGap && withGap(version.id()) > reserved.getOrDefault(context, 0)) {
+            reserve(context, version.id());
+        }
     }
 
     /** Reserves up to the highest ID that was observed or that the source reports. */
@@ -46,14 +49,13 @@ final class IdReservation {
     }
 
     void reserve(String context, int id) {
-        String body = JsonNodeFactory.instance
-                .objectNode()
-                .put("maxId", leavesGap ? withGap(id) : id)
-                .toString();
+        int maxId = leavesGap ? withGap(id) : id;
+        String body = JsonNodeFactory.instance.objectNode().put("maxId", maxId).toString();
         List<String> path = context.isEmpty()
                 ? List.of("schemas", "max-id")
                 : List.of("contexts", context.substring(1, context.length() - 1), "schemas", "max-id");
         target.require(new RegistryApi.Call("PUT", path, Map.of(), body));
+        reserved.merge(context, maxId, Math::max);
     }
 
     /** A round number at least half a step above {@code id}, so that it rarely changes. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.broker.link.registry.RegistryApi.Call;
 import io.freshet.broker.link.registry.SchemaVersion.Key;
 import io.freshet.common.registry.RegistryService.Response;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -111,6 +112,32 @@ class RegistryContentsTest {
         assertThat(version(",'references':[{'subject':'b','version':2},{'subject':':.:c','version':3}]")
                         .references())
                 .containsExactly(new Key(":.eu:b", 2), new Key("c", 3));
+    }
+
+    @Test
+    void aLookupReservesTheSourcesNextIdsBeforeItCopies() {
+        RegistryApi source = RegistryApi.source("http://source", call -> switch (String.join("/", call.path())) {
+            case "schemas/ids/100000007", "subjects/a/versions/1" ->
+                new Response(200, "{\"id\":100000007,\"schema\":\"s\"}");
+            case "schemas/ids/100000007/versions" -> new Response(200, "[{\"subject\":\"a\"}]");
+            case "subjects/a/versions" -> new Response(200, "[1]");
+            default -> NOT_FOUND;
+        });
+        List<Call> writes = new ArrayList<>();
+        RegistryApi target = RegistryApi.own(call -> {
+            if (call.method().equals("GET")) {
+                return NOT_FOUND;
+            }
+            writes.add(call);
+            return new Response(200, "{}");
+        });
+
+        RegistryCopy.following(source, target, subject -> true).fetch("ids", "100000007", Map.of());
+
+        assertThat(writes)
+                .extracting(Call::target)
+                .containsExactly("/schemas/max-id", "/subjects/a/versions?import=true");
+        assertThat(writes.get(0).body()).isEqualTo("{\"maxId\":200000000}");
     }
 
     @Test
