@@ -138,6 +138,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         try {
             head = Incoming.parse(context(), request, shared.routes);
         } catch (IllegalArgumentException e) {
+            head = Incoming.unparsed(request);
             respond(Rejections.MALFORMED_URL);
             return;
         }

@@ -31,15 +31,24 @@ record Incoming(WebRequest request, Route route, long bodyBytes, boolean expects
     static final long CHUNKED = -1;
 
     /** Stands in for a request that has not been parsed. */
-    static final Incoming NONE = new Incoming(
-            new WebRequest("GET", "/", Map.of(), Map.of(), Map.of(), new byte[0], Visitor.local()),
-            Route.open("/*", ignored -> CompletableFuture.completedFuture(WebReply.empty(400))),
-            0,
-            false,
-            false);
+    static final Incoming NONE = standIn("GET", "/");
+
+    /** Stands in for a request with a malformed URL, so that the error gets the format of the protocol that its path names. */
+    static Incoming unparsed(HttpRequest head) {
+        return standIn(head.method().name(), new QueryStringDecoder(head.uri()).rawPath());
+    }
+
+    private static Incoming standIn(String method, String path) {
+        return new Incoming(
+                new WebRequest(method, path, Map.of(), Map.of(), Map.of(), new byte[0], Visitor.local()),
+                Route.open("/*", ignored -> CompletableFuture.completedFuture(WebReply.empty(400))),
+                0,
+                false,
+                false);
+    }
 
     /**
-     * The only place that reads the URL.
+     * The only place that decodes the URL.
      *
      * @throws IllegalArgumentException if the URL is malformed
      */

@@ -79,6 +79,11 @@ class RegistryRoutesTest {
                 .startsWith("HTTP/1.1 413")
                 .contains("\"error_code\":413");
         assertThat(send(server, register, "Host: other.example")).contains("\"error_code\":40301");
+        for (String url : List.of("/subjects/100%/versions", "/subjects?subjectPrefix=%zz")) {
+            assertThat(send(server, "GET " + root + url, "Host: localhost"))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("\"error_code\":400", "percent-encoding");
+        }
         assertThat(send(server, "PATCH " + root + "/config", "Host: localhost")).contains("\"error_code\":405");
     }
 
