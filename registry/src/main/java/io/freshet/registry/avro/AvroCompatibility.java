@@ -16,14 +16,13 @@ import java.util.stream.Collectors;
 import org.apache.avro.Schema;
 import org.apache.avro.Schema.Type;
 import org.apache.avro.SchemaCompatibility;
-import org.apache.avro.SchemaCompatibility.Incompatibility;
 import org.apache.avro.SchemaCompatibility.SchemaIncompatibilityType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pairs the types of a reader and a writer as Avro's decoder does, and lets {@link SchemaCompatibility} judge names, primitives, enums and
- * fixed types. That class is not given whole schemas: it reports a problem once for each path that leads to it, which takes exponential
- * time and memory if types are reused, and it accepts union branches and defaults that the decoder rejects.
+ * Pairs the types of a reader and a writer as Avro's decoder does, and lets {@link SchemaCompatibility} judge names and primitives. That class
+ * is not given whole schemas: it takes exponential time and memory if types are reused, and quadratic time for an enum, and it accepts union
+ * branches and defaults that the decoder rejects.
  */
 final class AvroCompatibility {
     private static final int MAX_PROBLEMS = 50;
@@ -88,22 +87,36 @@ final class AvroCompatibility {
                                 + ". Keep the type, or add a field with another name");
             }
         } else if (isNamed(reader)) {
-            steps.take(reader.getAliases().size() + symbols(reader) + symbols(writer));
-            judge(reader, writer)
-                    .forEach(found -> report(found.getType(), pair.path(), explain(found.getType(), pair)));
+            compareNames(pair);
+            if (reader.getType() == Type.ENUM) {
+                compareSymbols(pair);
+            } else if (reader.getFixedSize() != writer.getFixedSize()) {
+                report(SchemaIncompatibilityType.FIXED_SIZE_MISMATCH, pair);
+            }
+        }
+    }
+
+    private void compareNames(Pair pair) {
+        steps.take(pair.reader().getAliases().size());
+        if (!SchemaCompatibility.schemaNameEquals(pair.reader(), pair.writer())) {
+            report(SchemaIncompatibilityType.NAME_MISMATCH, pair);
+        }
+    }
+
+    private void compareSymbols(Pair pair) {
+        Schema reader = pair.reader();
+        List<String> written = pair.writer().getEnumSymbols();
+        steps.take(written.size());
+        boolean hasDefault = reader.getEnumDefault() != null && reader.hasEnumSymbol(reader.getEnumDefault());
+        if (!hasDefault && !written.stream().allMatch(reader::hasEnumSymbol)) {
+            report(SchemaIncompatibilityType.MISSING_ENUM_SYMBOLS, pair);
         }
     }
 
     private void compareRecords(Pair pair) {
         Schema reader = pair.reader();
         Schema writer = pair.writer();
-        steps.take(reader.getAliases().size());
-        if (!SchemaCompatibility.schemaNameEquals(reader, writer)) {
-            report(
-                    SchemaIncompatibilityType.NAME_MISMATCH,
-                    pair.path(),
-                    explain(SchemaIncompatibilityType.NAME_MISMATCH, pair));
-        }
+        compareNames(pair);
         // The decoder renames the writer's fields: an alias takes a field away from the reader's field of that name.
         Map<String, String> renamed = new HashMap<>();
         for (Schema.Field field : reader.getFields()) {
@@ -176,21 +189,15 @@ final class AvroCompatibility {
         return similar;
     }
 
+    /** Without properties, because Avro prints both schemas into its result. */
     private static boolean isPromotable(Schema reader, Schema writer) {
         return isPrimitive(reader)
                 && isPrimitive(writer)
-                && judge(reader, writer).isEmpty();
-    }
-
-    /** Without properties for primitives, because Avro prints both schemas into its result. */
-    private static List<Incompatibility> judge(Schema reader, Schema writer) {
-        return SchemaCompatibility.checkReaderWriterCompatibility(bare(reader), bare(writer))
-                .getResult()
-                .getIncompatibilities();
-    }
-
-    private static Schema bare(Schema type) {
-        return isPrimitive(type) ? Schema.create(type.getType()) : type;
+                && SchemaCompatibility.checkReaderWriterCompatibility(
+                                Schema.create(reader.getType()), Schema.create(writer.getType()))
+                        .getResult()
+                        .getIncompatibilities()
+                        .isEmpty();
     }
 
     private static String explain(SchemaIncompatibilityType rule, Pair pair) {
@@ -213,6 +220,10 @@ final class AvroCompatibility {
         };
     }
 
+    private void report(SchemaIncompatibilityType rule, Pair pair) {
+        report(rule, pair.path(), explain(rule, pair));
+    }
+
     private void report(Object rule, String path, String reason) {
         if (problems.size() < MAX_PROBLEMS) {
             problems.add(rule + " at " + (path.isEmpty() ? "the top level" : "field '" + path + "'") + ": " + reason);
@@ -230,10 +241,6 @@ final class AvroCompatibility {
                         .map(Schema::getFullName)
                         .collect(Collectors.joining(", ", "[", "]")))
                 : type.getFullName();
-    }
-
-    private static int symbols(Schema type) {
-        return type.getType() == Type.ENUM ? type.getEnumSymbols().size() : 0;
     }
 
     private static boolean isNamed(Schema type) {

@@ -35,7 +35,9 @@ public final class AvroFormat implements SchemaFormat {
 
     private static Parsed read(RegisteredSchema source) {
         SchemaJson.requireWithinLimits(source);
-        AvroNames.requireValid(tree(source.text()));
+        AvroNames names = new AvroNames();
+        names.add(tree(source.text()));
+        source.references().forEach(reference -> names.add(tree(reference.text())));
         Schema schema = AvroSchemas.parse(source);
         RegisteredSchema printed =
                 new RegisteredSchema("AVRO", print(schema, AvroSchemas.referencedTypes(source)), source.references());

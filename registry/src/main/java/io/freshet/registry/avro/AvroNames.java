@@ -10,10 +10,25 @@ import org.apache.avro.NameValidator;
 final class AvroNames {
     private static final int MAX_LENGTH = 1_024;
 
-    private AvroNames() {}
+    private static final long MAX_TOTAL_LENGTH = 16 << 20;
+
+    /** Of types, their aliases and their uses. */
+    private long count;
+
+    private int longestQualifier;
+
+    /** Call it for a schema and for each of its references, which share a limit. */
+    void add(JsonNode schema) {
+        requireValid(schema);
+        if (count * longestQualifier > MAX_TOTAL_LENGTH) {
+            throw Invalid.because("The schema has too many types and aliases for a namespace of " + longestQualifier
+                    + " characters; shorten the namespace");
+        }
+    }
 
     /** Namespaces may contain any character: Avro's library long accepted them, and connectors derive them from topic names. */
-    static void requireValid(JsonNode type) {
+    private void requireValid(JsonNode type) {
+        count++;
         if (type.isArray()) {
             for (JsonNode branch : type) {
                 requireValid(branch);
@@ -39,11 +54,15 @@ final class AvroNames {
         }
     }
 
-    private static void requireTypeName(JsonNode type) {
+    private void requireTypeName(JsonNode type) {
         String name = type.path("name").asText();
         requireShort("type name", name);
         requireShort("namespace", type.path("namespace").asText());
         requireName("type name", name.substring(name.lastIndexOf('.') + 1));
+        count += type.path("aliases").size();
+        int qualifier =
+                Math.max(name.lastIndexOf('.'), type.path("namespace").asText().length());
+        longestQualifier = Math.max(longestQualifier, qualifier);
     }
 
     private static void requireName(String kind, String name) {

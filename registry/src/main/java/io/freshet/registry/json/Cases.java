@@ -110,7 +110,7 @@ final class Cases {
     private Node enumeration(JsonNode value) {
         steps.take(10 + value.toString().length() / 4);
         Node node = new Node("");
-        node.allowOnly(List.of(value));
+        node.allowOnly(new HashMap<>(Map.of(Node.key(value), value)));
         return node;
     }
 

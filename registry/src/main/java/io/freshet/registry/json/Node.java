@@ -90,9 +90,8 @@ final class Node {
         return list.valueStream().map(JsonNode::asText).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    void allowOnly(Collection<JsonNode> allowed) {
-        Map<String, JsonNode> byKey = new LinkedHashMap<>();
-        allowed.forEach(value -> byKey.put(key(value), value));
+    /** Takes over the map, which has each value under its {@link #key}. */
+    void allowOnly(Map<String, JsonNode> byKey) {
         if (values != null) {
             byKey.keySet().retainAll(values.keySet());
         }

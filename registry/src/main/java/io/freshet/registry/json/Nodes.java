@@ -11,11 +11,15 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Validates the schemas that the root can reach, and translates them from their drafts to {@link Node}s. */
 final class Nodes {
+    /** A $ref can point into a constant, so nested constants can be copied once for each level. */
+    private static final int MAX_CONSTANTS_LENGTH = 16 << 20;
+
     private final JsonSchemas schemas;
     private final String digest;
     private final Syntax syntax = new Syntax();
@@ -23,6 +27,8 @@ final class Nodes {
     private final Map<JsonNode, Draft> drafts = new IdentityHashMap<>();
     private final List<Node> nodes = new ArrayList<>();
     private final Deque<Runnable> pending = new ArrayDeque<>();
+
+    private long constantsLength;
 
     private Nodes(JsonSchemas schemas, String digest) {
         this.schemas = schemas;
@@ -74,7 +80,7 @@ final class Nodes {
                 translate(node, json, keyword.getKey(), keyword.getValue());
             } else {
                 // Validators disagree on whether it applies.
-                node.opaque.put(keyword.getKey(), Node.key(keyword.getValue()));
+                node.opaque.put(keyword.getKey(), key(keyword.getValue()));
             }
         }
         if (node.inPlace().isEmpty() && !json.has("$ref") && !json.has("$dynamicRef") && !json.has("$recursiveRef")) {
@@ -116,8 +122,8 @@ final class Nodes {
                                 .flatMap(type -> Kind.named(type.asText()).stream())
                                 .distinct()
                                 .toList());
-            case "enum" -> node.allowOnly(value.valueStream().toList());
-            case "const" -> node.allowOnly(List.of(value));
+            case "enum" -> node.allowOnly(byKey(value));
+            case "const" -> node.allowOnly(byKey(List.of(value)));
             case "required" -> node.required = Node.names(value);
             case "uniqueItems" -> node.hasUniqueItems = value.asBoolean();
             case "pattern", "format" -> node.opaque.put(keyword, value.asText());
@@ -179,6 +185,22 @@ final class Nodes {
             }
             default -> {}
         }
+    }
+
+    private Map<String, JsonNode> byKey(Iterable<JsonNode> values) {
+        Map<String, JsonNode> byKey = new LinkedHashMap<>();
+        values.forEach(value -> byKey.put(key(value), value));
+        return byKey;
+    }
+
+    private String key(JsonNode constant) {
+        String key = Node.key(constant);
+        constantsLength += key.length();
+        if (constantsLength > MAX_CONSTANTS_LENGTH) {
+            throw Invalid.because("The constants of the schema have more than " + MAX_CONSTANTS_LENGTH
+                    + " characters in total; remove each $ref that points into a const or an enum");
+        }
+        return key;
     }
 
     private void addAll(Node node, String keyword, JsonNode list, String at) {

@@ -166,6 +166,43 @@ class AvroFormatTest {
     }
 
     @Test
+    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void comparesLargeEnums() {
+        String text = "{'type':'enum','name':'E','symbols':[" + names(120_000) + "]}";
+
+        assertThat(parse(text).problemsReading(parse(text.replace("'a7'", "'b'"))))
+                .singleElement()
+                .asString()
+                .contains("MISSING_ENUM_SYMBOLS", "[b]");
+    }
+
+    @Test
+    void limitsTheCopiesOfANamespace() {
+        String text =
+                "{'type':'fixed','size':1,'name':'" + "n".repeat(1_000) + ".F','aliases':[" + names(10_000) + "]}";
+        Reference other = new Reference("G", json(text.replace(".F", ".G")));
+
+        assertThat(parse(text).text()).contains("a9999");
+        assertThatThrownBy(() -> parse(text, other)).hasMessageContaining("shorten the namespace");
+    }
+
+    @Test
+    void aLargeSchemaCanBeRecursive() {
+        assertThat(parse(recursiveChain(1_500)).text()).contains("T1499");
+        assertThatThrownBy(() -> parse(recursiveChain(5_000))).hasMessageContaining("too many types");
+    }
+
+    private static String recursiveChain(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> record("T" + i, "{'name':'f','type':['null','T" + i / 2 + "']}"))
+                .collect(Collectors.joining(",", "[", "]"));
+    }
+
+    private static String names(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "'a" + i + "'").collect(Collectors.joining(","));
+    }
+
+    @Test
     void limitsDepthAndNames() {
         assertThatThrownBy(() -> parse("{'type':'array','items':".repeat(600) + "'int'" + "}".repeat(600)))
                 .hasMessageContaining("too large");

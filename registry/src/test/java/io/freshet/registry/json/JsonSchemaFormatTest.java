@@ -188,6 +188,14 @@ class JsonSchemaFormatTest {
     }
 
     @Test
+    void limitsTheCopiesOfNestedConstants() {
+        String schema = "{'allOf':[" + list(40, i -> "{'$ref':'#" + "/const".repeat(i + 1) + "'}") + "],'const':"
+                + "{'const':".repeat(40) + "'" + "x".repeat(500_000) + "'" + "}".repeat(41);
+
+        assertThatThrownBy(() -> parse(schema)).hasMessageContaining("constants of the schema");
+    }
+
+    @Test
     void expensivePatternsAreNotRunUnboundedly() {
         ParsedSchema writer = parse("{'const':'" + "a".repeat(5_000) + "!'}");
         for (String pattern :

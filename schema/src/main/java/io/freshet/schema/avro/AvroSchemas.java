@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /** Parses Avro schemas with their references. */
 public final class AvroSchemas {
     /**
-     * Avro's parser also accepts names that are used before their definition, which the specification does not. It resolves them in a
-     * second pass whose time is quadratic in the number of types, so that pass runs only if it is needed, and only for small schemas.
+     * Named types times JSON tokens. Avro's parser resolves recursive types, and names that are used before their definition, in a second
+     * pass that may visit the whole schema once for each type. So that pass runs only if it is needed.
      */
-    private static final int MAX_TOKENS_TO_RESOLVE = 10_000;
+    private static final long MAX_WORK_TO_RESOLVE = 50_000_000;
 
     private AvroSchemas() {}
 
@@ -30,13 +30,16 @@ public final class AvroSchemas {
     public static Schema parse(RegisteredSchema schema) {
         int tokens = SchemaJson.requireWithinLimits(schema);
         try {
-            Schema parsed = withReferences(schema).parseInternal(schema.text());
+            Schema.Parser parser = withReferences(schema);
+            Schema parsed = parser.parseInternal(schema.text());
             String undefined = undefinedName(parsed);
             if (undefined == null) {
                 return parsed;
             }
-            if (tokens > MAX_TOKENS_TO_RESOLVE) {
-                throw new SchemaParseException("The type " + undefined + " is not defined before its use");
+            if ((long) parser.getTypes().size() * tokens > MAX_WORK_TO_RESOLVE) {
+                throw new SchemaParseException(
+                        "The type " + undefined
+                                + " is not defined before its use or is recursive, and the schema has too many types to resolve it");
             }
             return resolve(schema, undefined);
         } catch (RuntimeException e) {
