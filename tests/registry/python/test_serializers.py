@@ -17,7 +17,9 @@ from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSe
 from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 from google.api.monitored_resource_pb2 import MonitoredResourceDescriptor
+from google.protobuf import message_factory, text_format
 from google.protobuf.descriptor_pb2 import FileDescriptorProto
+from google.protobuf.descriptor_pool import DescriptorPool
 from google.rpc.error_details_pb2 import QuotaFailure
 
 CLUSTER = {"bootstrap.servers": os.environ["BROKERS"], "log_level": 4}
@@ -125,3 +127,24 @@ def test_descriptor_and_text_have_one_id(topic, name):
     assert registry().register_schema(f"{topic}-text", registered.schema) == registered.schema_id
     served = FileDescriptorProto.FromString(base64.b64decode(registry().get_schema(registered.schema_id, fmt="serialized").schema_str))
     assert [message.name for message in served.message_type] == list(value.DESCRIPTOR.file.message_types_by_name)
+
+
+def test_index_of_a_message_that_follows_a_map(topic):
+    text = 'syntax = "proto3"; message M { map<string, string> m = 1; message A {} message B {} }'
+    compiled = """name: "m.proto" syntax: "proto3" message_type { name: "M"
+        field { name: "m" number: 1 label: LABEL_REPEATED type: TYPE_MESSAGE type_name: ".M.MEntry" }
+        nested_type { name: "MEntry" options { map_entry: true }
+            field { name: "key" number: 1 label: LABEL_OPTIONAL type: TYPE_STRING }
+            field { name: "value" number: 2 label: LABEL_OPTIONAL type: TYPE_STRING } }
+        nested_type { name: "A" } nested_type { name: "B" } }"""
+    pool = DescriptorPool()
+    pool.AddSerializedFile(text_format.Parse(compiled, FileDescriptorProto()).SerializeToString())
+    nested = message_factory.GetMessageClass(pool.FindMessageTypeByName("M.A"))
+    registry().register_schema(f"{topic}-value", Schema(text, "PROTOBUF"))
+
+    payload = ProtobufSerializer(nested, registry(), {})(nested(), SerializationContext(topic, MessageField.VALUE))
+
+    schema = registry().get_schema(int.from_bytes(payload[1:5], "big"), fmt="serialized")
+    count, outer, inner = (byte // 2 for byte in payload[5:8])
+    assert count == 2
+    assert FileDescriptorProto.FromString(base64.b64decode(schema.schema_str)).message_type[outer].nested_type[inner].name == "A"

@@ -64,6 +64,10 @@ class RegistryPermissionsIT {
             assertError(consumer.send("POST", "/subjects/orders-key/versions", STRING), 403, 40301);
             assertError(consumer.send("POST", "/subjects/other.proto/versions", PROTO), 403, 40301);
             assertError(producer.send("POST", "/subjects/wages-value/versions", LONG), 403, 40301);
+            String changed = PROTO.replace("Money {}", "Money {} message Other {}");
+            assertError(producer.send("POST", IMPORTED + "/versions", changed), 403, 40301);
+            assertOk(operator.send("POST", IMPORTED + "/versions", changed));
+            assertOk(producer.send("POST", IMPORTED + "/versions", changed));
             assertError(producer.send("DELETE", "/subjects/orders-value", ""), 403, 40301);
             assertError(producer.send("DELETE", IMPORTED, ""), 403, 40301);
             for (String path : List.of("/config", "/config/orders-value", "/config/:.test:")) {

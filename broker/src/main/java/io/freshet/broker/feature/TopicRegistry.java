@@ -14,17 +14,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Reads the built-in registry for the table, the schema policy and the console of one topic. A record can carry any schema ID, and
- * whoever may read the topic sees the result, so with ACLs the key and value subjects of other topics are not readable. Thread-safe.
+ * whoever may read the topic sees the result, so with ACLs the subjects of other topics are not readable. Thread-safe.
  */
 public record TopicRegistry(BuiltInRegistry registry, String topic, boolean hasAcls) implements RegistryTransport {
-    private static final Pattern TOPIC_SUBJECT = Pattern.compile("(?::\\.[^:]*:)?(.+)-(?:key|value)", Pattern.DOTALL);
-
     public static TopicRegistry of(FeatureContext context, String topic) {
         return new TopicRegistry(
                 context.registry(), topic, context.config().authorizer().isPresent());
@@ -77,8 +73,8 @@ public record TopicRegistry(BuiltInRegistry registry, String topic, boolean hasA
     private final class Caller implements RegistryCaller {
         @Override
         public boolean allows(Action action, String subject) {
-            Matcher owner = TOPIC_SUBJECT.matcher(subject);
-            return action == Action.READ && (!owner.matches() || owner.group(1).equals(topic));
+            return action == Action.READ
+                    && SubjectTopics.namedTopic(subject).orElse(topic).equals(topic);
         }
 
         @Override

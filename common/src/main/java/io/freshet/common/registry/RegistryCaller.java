@@ -24,7 +24,10 @@ public interface RegistryCaller {
     enum Action {
         /** Reading its schemas, versions, configuration or mode; checking compatibility. */
         READ,
+        /** Registering a schema that it already has, or a first version without metadata and rules. */
         REGISTER,
+        /** Registering any other version, which constrains later ones. Required in addition to {@link #REGISTER}. */
+        EVOLVE,
         /** Changing its configuration or mode. */
         CONFIGURE,
         DELETE

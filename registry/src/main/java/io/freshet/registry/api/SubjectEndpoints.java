@@ -20,7 +20,6 @@ import io.freshet.registry.operation.Submission;
 import io.freshet.registry.state.State;
 import io.freshet.registry.state.Versions;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The operations on one subject and its versions. */
@@ -66,19 +65,12 @@ final class SubjectEndpoints {
         return call.schema(requested(call).id()).text();
     }
 
-    /** Whoever may read a schema may also read the versions that it references, since it is useless without them. */
     private static Version requested(Call call) {
         Subject subject = call.state().settings().resolve(call.namedSubject());
-        if (call.version() != Version.LATEST && !call.attempt().mayRead(subject)) {
-            Optional<Version> referenced = call.state()
-                    .versions()
-                    .find(subject, call.version(), call.flag("deleted"))
-                    .filter(version -> Referrers.isAnyReadable(call.attempt(), version, call.searchLimit()));
-            if (referenced.isPresent()) {
-                return referenced.get();
-            }
-        }
-        return call.state().versions().require(call.subject(Action.READ), call.version(), call.flag("deleted"));
+        boolean includesDeleted = call.flag("deleted");
+        return Referrers.readableVersion(call.attempt(), subject, call.version(), includesDeleted, call.searchLimit())
+                .orElseGet(() ->
+                        call.state().versions().require(call.subject(Action.READ), call.version(), includesDeleted));
     }
 
     static String latestWithMetadata(Call call) {

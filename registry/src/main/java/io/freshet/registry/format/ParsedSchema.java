@@ -11,6 +11,11 @@ public interface ParsedSchema {
     /** Equal for two schemas of one format and with the same references exactly if they get the same ID. */
     String identity();
 
+    /** Equal for two normalized schemas if a lookup of one may return the other. */
+    default String lookupKey() {
+        return identity();
+    }
+
     /** The schema as {@code normalize=true} registers it. */
     ParsedSchema normalized();
 

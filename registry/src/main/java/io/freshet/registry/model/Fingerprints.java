@@ -16,7 +16,7 @@ import java.util.List;
  *
  * @param text of the exact text; it does not depend on a parser
  * @param identity of the parsed schema
- * @param normalized of the normalized schema
+ * @param normalized of the normalized schema, as lookups compare it
  * @param contract of the metadata and the rule set
  */
 public record Fingerprints(String text, String identity, String normalized, String contract) {

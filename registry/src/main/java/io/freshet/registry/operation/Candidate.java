@@ -44,13 +44,13 @@ record Candidate(
 
     private record Analysis(ParsedSchema parsed, String text, String identity, String normalized) {}
 
-    /** The caller must be allowed to read every target of a reference. */
+    /** The caller must be allowed to read every target of a reference, or a schema that already references it. */
     static Candidate of(Attempt attempt, String context, Definition given, Form form) {
         if (given.text().isBlank()) {
             throw ApiError.invalidSchema("the field 'schema' is empty");
         }
         given.requireWithinLimits();
-        given.references().forEach(reference -> requireUsable(attempt, reference.target(context)));
+        given.references().forEach(reference -> requireUsable(attempt, reference.target(context), reference.version()));
         References references = new References(attempt.state(), context, given);
         List<String> exact = references.describe(Fingerprints::text);
         String key = digest(given.type(), given.text(), exact);
@@ -73,8 +73,11 @@ record Candidate(
     }
 
     /** Clients would follow an alias, which can change, and so give the referring schema another meaning. */
-    private static void requireUsable(Attempt attempt, Subject target) {
-        attempt.require(Action.READ, target);
+    private static void requireUsable(Attempt attempt, Subject target, int version) {
+        if (Referrers.readableVersion(attempt, target, version, true, Integer.MAX_VALUE)
+                .isEmpty()) {
+            attempt.require(Action.READ, target);
+        }
         if (!attempt.state().settings().resolve(target).equals(target)) {
             throw ApiError.invalidSchema("it references the alias '" + target + "'. Reference the subject itself");
         }
@@ -84,7 +87,10 @@ record Candidate(
         ParsedSchema normalized = schema.normalized();
         ParsedSchema chosen = form == Form.NORMALIZED ? normalized : schema;
         return new Analysis(
-                chosen, form == Form.AS_GIVEN ? given.text() : chosen.text(), chosen.identity(), normalized.identity());
+                chosen,
+                form == Form.AS_GIVEN ? given.text() : chosen.text(),
+                chosen.identity(),
+                normalized.lookupKey());
     }
 
     private static String digest(SchemaType type, String text, List<String> references) {

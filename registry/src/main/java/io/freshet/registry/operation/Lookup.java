@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.registry.operation;
 
+import io.freshet.registry.format.ParsedSchema;
 import io.freshet.registry.model.Config;
 import io.freshet.registry.model.Definition;
 import io.freshet.registry.model.ErrorCode;
 import io.freshet.registry.model.Fingerprints;
+import io.freshet.registry.model.SchemaId;
+import io.freshet.registry.model.SchemaType;
 import io.freshet.registry.model.Subject;
 import io.freshet.registry.model.Version;
 import io.freshet.registry.state.State;
@@ -40,12 +43,28 @@ public final class Lookup {
     }
 
     /** The live version that a registration of the candidate returns instead of creating one. */
-    static Optional<Version> registered(State state, Subject subject, Candidate candidate, boolean normalizes) {
+    static Optional<Version> registered(Attempt attempt, Subject subject, Candidate candidate, boolean normalizes) {
         Fingerprints wanted = candidate.fingerprints();
         return first(
-                matches(state, subject, wanted, false),
+                matches(attempt.state(), subject, wanted, false),
                 match -> match.hasContract(wanted)
-                        && (normalizes || match.fingerprints().meansTheSameAs(wanted)));
+                        && (match.fingerprints().meansTheSameAs(wanted)
+                                || (normalizes && normalizesTo(attempt, match, candidate))));
+    }
+
+    /** A match may number its Protobuf messages differently, so records of the candidate must not carry its ID. */
+    private static boolean normalizesTo(Attempt attempt, Match match, Candidate normalized) {
+        if (normalized.definition().type() != SchemaType.PROTOBUF) {
+            return true;
+        }
+        SchemaId id = match.version().id();
+        Checks checks = attempt.checks();
+        return checks.once(List.of("normalizes", id, normalized.fingerprints().text()), () -> {
+            ParsedSchema stored =
+                    StoredSchemas.parse(attempt, id, attempt.state().schemas().definition(id));
+            return checks.timed(() ->
+                    stored.normalized().identity().equals(normalized.parsed().identity()));
+        });
     }
 
     private record Match(Version version, Fingerprints fingerprints) {

@@ -2,6 +2,7 @@
 package io.freshet.registry.operation;
 
 import io.freshet.registry.model.SchemaId;
+import io.freshet.registry.model.Subject;
 import io.freshet.registry.model.Version;
 import io.freshet.registry.state.State;
 import io.freshet.registry.state.Versions;
@@ -9,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 
@@ -16,8 +18,23 @@ import java.util.Set;
 public final class Referrers {
     private Referrers() {}
 
-    /** Whether the caller may read one of them. It examines at most {@code limit} of their versions. */
-    public static boolean isAnyReadable(Attempt attempt, Version target, int limit) {
+    /**
+     * A version of a subject that the caller may not read, if the caller may read a schema that references it. That schema is useless without it.
+     *
+     * @param limit how many versions of referrers to examine
+     */
+    public static Optional<Version> readableVersion(
+            Attempt attempt, Subject subject, int number, boolean includesDeleted, int limit) {
+        if (number == Version.LATEST || attempt.mayRead(subject)) {
+            return Optional.empty();
+        }
+        return attempt.state()
+                .versions()
+                .find(subject, number, includesDeleted)
+                .filter(version -> attempt.checks().timed(() -> isAnyReadable(attempt, version, limit)));
+    }
+
+    private static boolean isAnyReadable(Attempt attempt, Version target, int limit) {
         State state = attempt.state();
         Set<SchemaId> seen = new HashSet<>();
         Queue<Versions.Use> targets =

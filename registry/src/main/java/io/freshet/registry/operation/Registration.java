@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.registry.operation;
 
+import io.freshet.common.registry.RegistryCaller.Action;
 import io.freshet.registry.model.ApiError;
 import io.freshet.registry.model.Config;
 import io.freshet.registry.model.Contract;
@@ -33,15 +34,19 @@ public final class Registration {
                 version -> submission.version() == 0 || submission.version() == version.number();
         Optional<Version> known = isCopy
                 ? Optional.empty()
-                : Lookup.registered(state, subject, given, normalizes).filter(isRequested);
+                : Lookup.registered(attempt, subject, given, normalizes).filter(isRequested);
         if (known.isPresent()) {
             return new Result(requireId(known.get(), submission), false);
         }
         Candidate candidate = given.completed(state, subject, config);
         boolean isCompleted = isCopy || !candidate.fingerprints().equals(given.fingerprints());
-        known = Lookup.registered(state, subject, candidate, normalizes).filter(isRequested);
+        known = Lookup.registered(attempt, subject, candidate, normalizes).filter(isRequested);
         if (known.isPresent()) {
             return new Result(requireId(known.get(), submission), isCompleted);
+        }
+        if (state.versions().summary(subject).count() > 0
+                || !given.fingerprints().contract().isEmpty()) {
+            attempt.require(Action.EVOLVE, subject);
         }
         requireOpen(subject, mode, submission);
         return new Result(add(attempt, subject, candidate, config, submission.version()), isCompleted);

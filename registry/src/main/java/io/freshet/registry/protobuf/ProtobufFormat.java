@@ -30,6 +30,12 @@ public final class ProtobufFormat implements SchemaFormat {
             return definition.identity();
         }
 
+        /** Serializers look up their descriptor, and must find the text from which it was compiled. */
+        @Override
+        public String lookupKey() {
+            return definition.declarations();
+        }
+
         @Override
         public ParsedSchema normalized() {
             return new Parsed(definition.normalized());

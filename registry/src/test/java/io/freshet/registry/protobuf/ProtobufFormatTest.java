@@ -232,7 +232,8 @@ class ProtobufFormatTest {
         ParsedSchema text = parse(PROTO3 + "message M { map<string, int32> m = 1; message Inner { int32 a = 1; } }");
         ParsedSchema compiled = parse(base64(withNestedTypesSwapped(text)));
 
-        assertThat(compiled.identity()).isEqualTo(text.identity());
+        assertThat(compiled.identity()).isNotEqualTo(text.identity());
+        assertThat(compiled.lookupKey()).isEqualTo(text.lookupKey());
         assertThat(decoded(compiled).getNestedType(1).getName()).isEqualTo("Inner");
         assertThat(descriptor(parse(compiled.text()))
                         .getMessageType(0)

@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AuthorizationTest extends RegistryFixture {
     private final List<String> log = new CopyOnWriteArrayList<>();
 
-    /** May do everything to the subjects that begin with "m", and nothing else. */
+    /** May do everything to the subjects that begin with "m", and only REGISTER to "shared". */
     private final RegistryCaller owner = new RegistryCaller() {
         @Override
         public boolean allows(Action action, String subject) {
-            return subject.startsWith("m");
+            return subject.startsWith("m") || (subject.equals("shared") && action == Action.REGISTER);
         }
 
         @Override
@@ -123,6 +123,40 @@ class AuthorizationTest extends RegistryFixture {
 
         assertThat(client.as(owner).get("/subjects/a/versions/1").id()).isEqualTo(1);
         client.as(owner).get("/subjects/a/versions/2").fails(40301);
+    }
+
+    /** Serializers and converters send the references of a schema when they look it up. */
+    @Test
+    void aReadableSchemaCanBeLookedUpWithItsReferences() {
+        client.register("a", record("A", A)).json();
+        client.register("a", record("A", A, OPTIONAL_B)).json();
+        int id = client.register("mine", holder("B", "A"), reference("A", "a", 1))
+                .id();
+        Client mine = client.as(owner);
+
+        assertThat(mine.post("/subjects/mine", holder("B", "A"), reference("A", "a", 1))
+                        .id())
+                .isEqualTo(id);
+        assertThat(mine.register("mine", holder("B", "A"), reference("A", "a", 1))
+                        .id())
+                .isEqualTo(id);
+        for (int version : List.of(2, 3, -1)) {
+            mine.register("mine", holder("B", "A"), reference("A", "a", version))
+                    .fails(40301);
+        }
+    }
+
+    @Test
+    void whoeverMayOnlyCreateASubjectCannotConstrainItsLaterVersions() {
+        Client mine = client.as(owner);
+        mine.register("shared", "'int'", "'ruleSet':{'domainRules':[{'name':'r'}]}")
+                .fails(40301);
+        int id = mine.register("shared", "'int'").id();
+
+        assertThat(mine.register("shared", "'int'").id()).isEqualTo(id);
+        mine.register("shared", "'long'").fails(40301);
+        client.delete("/subjects/shared").json();
+        mine.register("shared", "'long'").fails(40301);
     }
 
     @Test

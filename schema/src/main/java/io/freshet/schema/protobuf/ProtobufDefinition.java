@@ -9,6 +9,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.schema.Invalid;
 import io.freshet.schema.RegisteredSchema.Reference;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Supplier;
@@ -29,6 +30,7 @@ public final class ProtobufDefinition {
 
     private final FileDescriptor file;
     private final ProtobufExtensions extensions;
+    private final String declarations;
     private final String identity;
 
     /** For a descriptor, null until it is needed. */
@@ -40,7 +42,20 @@ public final class ProtobufDefinition {
         file = imports.link(proto);
         ProtobufRules.check(file);
         extensions = new ProtobufExtensions(file);
-        identity = ProtobufPrinter.identity(file, extensions);
+        declarations = ProtobufPrinter.declarations(file, extensions);
+        List<Integer> indexes = new ArrayList<>();
+        identity = addIndexes(file.getMessageTypes(), indexes) ? declarations + indexes : declarations;
+    }
+
+    /** Returns whether the entry of a map or the type of a group precedes a declared message, which shifts its index. */
+    private static boolean addIndexes(List<Descriptor> declared, List<Integer> indexes) {
+        boolean isShifted = false;
+        for (int i = 0; i < declared.size(); i++) {
+            Descriptor message = declared.get(i);
+            indexes.add(message.getIndex());
+            isShifted |= addIndexes(declaredTypes(message), indexes) || message.getIndex() != i;
+        }
+        return isShifted;
     }
 
     /**
@@ -117,23 +132,11 @@ public final class ProtobufDefinition {
         try {
             String printed = ProtobufPrinter.text(file, extensions);
             ProtobufDefinition again = parse(printed, imports, new ProtobufSize());
-            boolean isSame = again.identity.equals(identity)
-                    && haveSameIndexes(file.getMessageTypes(), again.file.getMessageTypes());
-            return isSame && printed.length() <= MAX_PRINTED_LENGTH ? printed : serialized();
+            return again.identity.equals(identity) && printed.length() <= MAX_PRINTED_LENGTH ? printed : serialized();
         } catch (IllegalArgumentException | IllegalStateException e) {
             // For example, an option has no definition, or a group has nested types, which Wire cannot parse.
             return serialized();
         }
-    }
-
-    private static boolean haveSameIndexes(List<Descriptor> these, List<Descriptor> those) {
-        for (int i = 0; i < these.size(); i++) {
-            if (these.get(i).getIndex() != those.get(i).getIndex()
-                    || !haveSameIndexes(declaredTypes(these.get(i)), declaredTypes(those.get(i)))) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /** The descriptor in Base64. */
@@ -143,6 +146,11 @@ public final class ProtobufDefinition {
     }
 
     /** Equal for texts and descriptors that differ only in layout, comments, the order of options and the spelling of names and values. */
+    public String declarations() {
+        return declarations;
+    }
+
+    /** Equal if the {@link #declarations} are, and records name each message by the same index. */
     public String identity() {
         return identity;
     }

@@ -155,13 +155,27 @@ public final class ProtobufMessages {
                                 : "; these imports are missing: " + String.join(", ", missingImports)));
             }
             message = messages.get(index);
-            if (message.toProto().getOptions().getMapEntry()) {
-                throw Invalid.because("The message index " + path + " selects the map entry " + message.getFullName()
-                        + ": the producer counts nested messages differently from the registered schema."
-                        + " Let the serializer register the schema, or declare the message at the top level");
+            if (isMapEntry(message)) {
+                message = insteadOf(message, messages, path);
             }
             messages = message.getNestedTypes();
         }
         return Objects.requireNonNull(message);
+    }
+
+    /** No record is a map entry, so the producer counts differently from the schema. That is harmless if it can mean only one message. */
+    private static Descriptor insteadOf(Descriptor entry, List<Descriptor> siblings, List<Integer> path) {
+        List<Descriptor> others =
+                siblings.stream().filter(type -> !isMapEntry(type)).limit(2).toList();
+        if (others.size() != 1) {
+            throw Invalid.because("The message index " + path + " selects the map entry " + entry.getFullName()
+                    + ": the producer counts nested messages differently from the registered schema."
+                    + " Let the serializer register the schema, or declare the message at the top level");
+        }
+        return others.get(0);
+    }
+
+    private static boolean isMapEntry(Descriptor message) {
+        return message.toProto().getOptions().getMapEntry();
     }
 }

@@ -44,7 +44,7 @@ final class ProtobufPrinter {
     }
 
     /** The same for a text and for the descriptor that the compiler generates from it. */
-    static String identity(FileDescriptor file, ProtobufExtensions extensions) {
+    static String declarations(FileDescriptor file, ProtobufExtensions extensions) {
         return new ProtobufPrinter(file, extensions, true).out.toString();
     }
 

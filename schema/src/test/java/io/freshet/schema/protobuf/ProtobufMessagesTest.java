@@ -88,12 +88,20 @@ class ProtobufMessagesTest {
     }
 
     @Test
-    void anIndexThatSelectsAMapEntryIsRejected() {
+    void theOnlyNestedMessageIsFoundWhetherOrNotTheProducerCountsMapEntries() {
         String text = "syntax = 'proto3'; message A { map<string, string> m = 1; message B { string s = 1; } }";
         ProtobufMessages messages = ProtobufMessages.of(new RegisteredSchema("PROTOBUF", text, List.of()), true);
 
         assertThat(messages.find(new AvroInput(new byte[] {4, 0, 0})).getName()).isEqualTo("B");
-        assertThatThrownBy(() -> messages.find(new AvroInput(new byte[] {4, 0, 2})))
+        assertThat(messages.find(new AvroInput(new byte[] {4, 0, 2})).getName()).isEqualTo("B");
+    }
+
+    @Test
+    void anIndexThatSelectsAMapEntryAmongSeveralMessagesIsRejected() {
+        String text = "syntax = 'proto3'; message A { map<string, string> m = 1; message B {} message C {} }";
+        ProtobufMessages messages = ProtobufMessages.of(new RegisteredSchema("PROTOBUF", text, List.of()), true);
+
+        assertThatThrownBy(() -> messages.find(new AvroInput(new byte[] {4, 0, 4})))
                 .hasMessageContaining("selects the map entry A.MEntry");
     }
 

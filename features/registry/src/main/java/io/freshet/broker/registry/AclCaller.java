@@ -3,6 +3,7 @@ package io.freshet.broker.registry;
 
 import io.freshet.broker.api.Audit;
 import io.freshet.broker.config.RegistryAccess;
+import io.freshet.broker.feature.SubjectTopics;
 import io.freshet.broker.http.Viewer;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -46,12 +47,12 @@ final class AclCaller implements RegistryCaller {
                 || (SubjectTopics.isImport(subject) && allowsOnImports(action));
     }
 
-    /** Imported files are shared by topics. A new version of one affects no existing schema, because references include the version. */
+    /** Imported files are shared by topics. Any producer may create one, but changing it needs an ACL. */
     private boolean allowsOnImports(Action action) {
         return switch (action) {
             case READ -> hasOnSomeTopic(AclOperation.READ) || hasOnSomeTopic(AclOperation.WRITE);
             case REGISTER -> hasOnSomeTopic(AclOperation.WRITE);
-            case CONFIGURE, DELETE -> false;
+            case EVOLVE, CONFIGURE, DELETE -> false;
         };
     }
 
@@ -109,7 +110,7 @@ final class AclCaller implements RegistryCaller {
     private static AclOperation operation(Action action) {
         return switch (action) {
             case READ -> AclOperation.DESCRIBE;
-            case REGISTER -> AclOperation.WRITE;
+            case REGISTER, EVOLVE -> AclOperation.WRITE;
             case CONFIGURE -> AclOperation.ALTER_CONFIGS;
             case DELETE -> AclOperation.DELETE;
         };

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.broker.registry;
+package io.freshet.broker.feature;
 
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Decides which topic's ACLs apply to a subject, from its name alone: creating or deleting a topic must not change who may use a subject. */
-final class SubjectTopics {
+public final class SubjectTopics {
     private static final Pattern CONTEXT = Pattern.compile("^:\\.[^:]*(:|\\z)");
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][\\w.]*");
@@ -12,13 +13,22 @@ final class SubjectTopics {
     private SubjectTopics() {}
 
     /** The topic, which need not exist. Empty for the name of a context. */
-    static String topicOf(String qualifiedSubject) {
-        String subject = CONTEXT.matcher(qualifiedSubject).replaceFirst("");
+    public static String topicOf(String qualifiedSubject) {
+        return namedTopic(qualifiedSubject).orElseGet(() -> unqualified(qualifiedSubject));
+    }
+
+    /** The topic from which a naming strategy has derived the subject. Empty for a subject that topics can share. */
+    static Optional<String> namedTopic(String qualifiedSubject) {
+        String subject = unqualified(qualifiedSubject);
         int hyphen = subject.lastIndexOf('-');
         String suffix = subject.substring(hyphen + 1);
         boolean isOfTopic =
                 suffix.equals("key") || suffix.equals("value") || (isRecordName(suffix) && !isImport(subject));
-        return hyphen > 0 && isOfTopic ? subject.substring(0, hyphen) : subject;
+        return hyphen > 0 && isOfTopic ? Optional.of(subject.substring(0, hyphen)) : Optional.empty();
+    }
+
+    private static String unqualified(String subject) {
+        return CONTEXT.matcher(subject).replaceFirst("");
     }
 
     /** TopicRecordNameStrategy appends such a name. An ordinary word, as in {@code shared-types}, is not one. */
@@ -27,7 +37,7 @@ final class SubjectTopics {
     }
 
     /** Protobuf serializers register each imported file under its path, whichever topic they write to. */
-    static boolean isImport(String subject) {
+    public static boolean isImport(String subject) {
         return subject.endsWith(".proto");
     }
 }

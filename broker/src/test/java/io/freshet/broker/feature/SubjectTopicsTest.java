@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.broker.registry;
+package io.freshet.broker.feature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
