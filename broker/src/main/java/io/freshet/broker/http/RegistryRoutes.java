@@ -7,6 +7,9 @@ import io.freshet.common.registry.RegistryService;
 import io.freshet.console.WebReply;
 import io.freshet.console.WebRequest;
 import io.freshet.console.WebRoutes;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +77,19 @@ public final class RegistryRoutes {
                         template,
                         Permission.AUTHENTICATED,
                         call -> handler.handle(call, path(call.request().segments(), rootSegments)));
+    }
+
+    /** The body of a request. Replacing invalid bytes would store a schema that the client has not sent. */
+    public static String text(byte[] body) {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(body))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new FreshetException(
+                    ErrorKind.INVALID, "The request body is not valid UTF-8; convert it to UTF-8", e);
+        }
     }
 
     /** Some clients append their paths to a URL that already ends with a slash. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -58,6 +59,13 @@ class RegistryRoutesTest {
         assertThat(RegistryRoutes.path(segments("/registry/subjects/gr%C3%B6%C3%9Fe"), 1))
                 .containsExactly("subjects", "größe");
         assertThatThrownBy(() -> RegistryRoutes.path(segments("/registry/subjects/gr%F6%DFe"), 1))
+                .hasMessageContaining("not valid UTF-8");
+    }
+
+    @Test
+    void aBodyThatIsNotUtf8IsRejected() {
+        assertThat(RegistryRoutes.text("größe".getBytes(UTF_8))).isEqualTo("größe");
+        assertThatThrownBy(() -> RegistryRoutes.text("größe".getBytes(ISO_8859_1)))
                 .hasMessageContaining("not valid UTF-8");
     }
 

@@ -49,7 +49,7 @@ final class HttpBinding implements RegistryRoutes.Handler {
                         request.method().equals("HEAD") ? "GET" : request.method(),
                         path,
                         parameters(request),
-                        request.text(),
+                        RegistryRoutes.text(request.body()),
                         new AclCaller(call.viewer(), call.writer(), access)))
                 .whenComplete((response, error) -> timerOf(response == null ? 500 : response.status())
                         .record(clock.nanoTime() - startNanos, TimeUnit.NANOSECONDS))
