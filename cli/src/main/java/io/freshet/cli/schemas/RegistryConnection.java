@@ -14,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -21,6 +22,9 @@ import picocli.CommandLine.Option;
 final class RegistryConnection {
     private static final String ROOT = "/registry";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** The codes for a missing subject, version or schema have five digits. */
+    private static final Pattern NO_ROUTE = Pattern.compile("^\\{\"error_code\":404,");
 
     @Option(
             names = "--http",
@@ -63,6 +67,13 @@ final class RegistryConnection {
                 throw new FreshetException(
                         ErrorKind.DENIED,
                         "The broker at " + base + " requires valid credentials; specify them with --command-config");
+            }
+            if (response.statusCode() == 404
+                    && NO_ROUTE.matcher(response.body()).find()) {
+                throw new FreshetException(
+                        ErrorKind.MISSING,
+                        "There is no schema registry at " + base
+                                + "; specify a broker's http.listener with --http, not its registry.listener");
             }
             return new Response(response.statusCode(), response.body());
         } catch (IOException e) {

@@ -84,6 +84,7 @@ class SchemaMigrationIT {
         for (String path : List.of("/config", "/config/orders-value", "/mode")) {
             assertThat(send("GET", to + path, "")).isEqualTo(send("GET", from + path, ""));
         }
+        assertThat(schemas(1, to + "/other", "list")).contains("http.listener");
         assertThat(schemas(0, to, "list")).contains("orders-value", ":.eu:a/b");
         assertThat(schemas(0, to, "list", "orders-value", "--deleted")).contains("(deleted)");
         assertThat(schemas(0, to, "show", "orders-value")).contains("ID 3", "Money=types@1", "note");
