@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """The measurements of registry.sh."""
 import json
+import os
 import random
 import re
+import shutil
 import signal
 import socket
 import statistics
@@ -55,6 +57,10 @@ class Broker:
         except OSError:
             return False
 
+    def cpu_seconds(self):
+        with open(f"/proc/{self.process.pid}/stat") as stat:
+            return sum(map(int, stat.read().split()[13:15])) / os.sysconf("SC_CLK_TCK")
+
     def registry_seconds(self):
         """The broker's total time for successful registry requests."""
         metrics = call(self.connect(), "/metrics")
@@ -89,11 +95,11 @@ def load(broker, count):
 
 
 def start(name, schema_id):
-    """Returns the seconds until the broker is ready, and until it has served a schema."""
+    """Returns the seconds until the broker is ready, until it has served a schema, and of CPU until then."""
     with Broker(name) as broker:
         ready = broker.seconds()
         call(broker.connect(), f"/registry/schemas/ids/{schema_id}")
-        return ready, broker.seconds()
+        return ready, broker.seconds(), broker.cpu_seconds()
 
 
 def look_up(broker, ids):
@@ -107,6 +113,22 @@ def look_up(broker, ids):
     return f"mean in the broker {server:.3f} ms; round trip p50 {percentiles[49]:.3f} ms, p99 {percentiles[98]:.3f} ms"
 
 
+def roll_forward(schema_id):
+    """Gives a new broker only the registry's log, as after a rebuild."""
+    log = shutil.copytree(f"{WORK}/full/objects/registry/log", f"{WORK}/rebuilt-log")
+    sizes = [entry.stat().st_size for entry in os.scandir(log)]
+    with Broker("rebuilt") as broker:
+        os.renames(log, f"{broker.data}/objects/registry/log")
+        ready = broker.seconds()
+        while True:
+            try:
+                call(broker.connect(), f"/registry/schemas/ids/{schema_id}")
+                return f"{len(sizes)} objects, {sum(sizes) >> 20} MiB, in {broker.seconds() - ready:.1f} s"
+            except OSError as error:
+                if "timed out" not in str(error):
+                    raise
+
+
 def spread(values):
     return f"{statistics.median(values):.2f} s ({min(values):.2f} to {max(values):.2f})"
 
@@ -116,24 +138,27 @@ def main():
     ids = {}
     for name, count in ("small", VERSIONS), ("full", SCHEMAS):
         with Broker(name) as broker:
-            ready = broker.seconds()
+            ready, cpu = broker.seconds(), broker.cpu_seconds()
             ids[name] = load(broker, count)
-            print(f"Registered {count} schemas in {broker.seconds() - ready:.1f} s", flush=True)
+            cost = f"{broker.seconds() - ready:.1f} s, with {broker.cpu_seconds() - cpu:.1f} s of broker CPU"
+            print(f"Registered {count} schemas in {cost}", flush=True)
             broker.process.kill()
-        print("  start after kill -9: ready %.2f s, first schema %.2f s" % start(name, ids[name][-1]), flush=True)
+        print("  start after kill -9: ready %.2f s, first schema %.2f s, CPU %.2f s" % start(name, ids[name][-1]), flush=True)
 
     starts = {name: [] for name in ids}
     for _ in range(ROUNDS):
         for name in ids:
             starts[name].append(start(name, ids[name][-1]))
     for name in ids:
-        ready, served = zip(*starts[name])
-        print(f"Start with {len(ids[name])} schemas: ready {spread(ready)}, first schema {spread(served)}", flush=True)
+        ready, served, cpu = zip(*starts[name])
+        times = f"ready {spread(ready)}, first schema {spread(served)}, CPU {spread(cpu)}"
+        print(f"Start with {len(ids[name])} schemas: {times}", flush=True)
 
     with Broker("full") as broker:
         call(broker.connect(), f"/registry/schemas/ids/{ids['full'][0]}")
         for number in 1, 2, 3:
             print(f"Lookups, pass {number}: {look_up(broker, ids['full'])}", flush=True)
+    print(f"Roll-forward: {roll_forward(max(ids['full']))}", flush=True)
 
 
 main()
