@@ -47,6 +47,7 @@ public final class FreshetKeys {
     public static final String CONSOLE_SCHEMA_REGISTRY = "console.schema.registry";
     public static final String TABLE_WAREHOUSE_URI = "table.warehouse.uri";
     public static final String TABLE_WRITER_PROCESS = "table.writer.process";
+    public static final String TABLE_WRITER_SLOTS = "table.writer.slots";
     public static final String TABLE_MAINTENANCE_INTERVAL_MS = "table.maintenance.interval.ms";
     public static final String TABLE_CATALOG_ACCESS = "table.catalog.access";
     public static final String CONTROLLED_SHUTDOWN_TIMEOUT_MS = "controlled.shutdown.timeout.ms";
@@ -291,6 +292,14 @@ public final class FreshetKeys {
                     LOW,
                     "The average interval between table maintenance runs, in milliseconds. Maintenance compacts"
                             + " small files, expires old snapshots and deletes orphaned files.")
+            .define(
+                    TABLE_WRITER_SLOTS,
+                    INT,
+                    0,
+                    ConfigDef.Range.between(0, 64),
+                    LOW,
+                    "The number of table writers that run on this broker at the same time, for all tables. If 0,"
+                            + " there is one per core, but at most one per 256 MiB of heap, and between 2 and 16.")
             .define(
                     TABLE_CATALOG_ACCESS,
                     STRING,

@@ -6,6 +6,7 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Scheduler;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,6 +18,8 @@ import java.util.function.Supplier;
  *
  * @param warehouse URI of the object store that tables lie in, below {@code tables/}
  * @param storage URI of the cluster's own object store, whose objects tables must not access
+ * @param scratch a local directory for caches, which may not exist yet. No other process uses it, and deleting it is always safe
+ * @param writerSlots the maximum number of threads that convert records to rows at the same time
  * @param catalog where the newest metadata of each table are remembered
  * @param external the catalog that tables are in, if it is another one; {@code catalog} then only has why tables are paused or stalled
  * @param isWanted whether a topic is still there, and still to be this table, as of the call; may block
@@ -26,6 +29,8 @@ import java.util.function.Supplier;
 public record TableHost(
         String warehouse,
         String storage,
+        Path scratch,
+        int writerSlots,
         CatalogStore catalog,
         Optional<ExternalCatalog> external,
         Predicate<TopicTable> isWanted,

@@ -142,6 +142,8 @@ final class ProcessWriter implements TableWriter {
                     BackgroundJvm.systemProperties(),
                     host.warehouse(),
                     host.storage(),
+                    (isIsolated ? host.scratch().resolve("isolated") : host.scratch()).toString(),
+                    host.writerSlots(),
                     host.external().orElse(null));
         } catch (RuntimeException e) {
             child = null;

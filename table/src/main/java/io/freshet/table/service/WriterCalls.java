@@ -23,6 +23,8 @@ public final class WriterCalls {
                 Map<String, String> systemProperties,
                 String warehouse,
                 String storage,
+                String scratch,
+                int writerSlots,
                 @Nullable ExternalCatalog catalog);
 
         void publish(TopicTable topic, long round);

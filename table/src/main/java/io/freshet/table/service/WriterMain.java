@@ -21,6 +21,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -61,12 +62,19 @@ public final class WriterMain implements WriterCalls.OfWriter {
 
     @Override
     public void open(
-            Map<String, String> systemProperties, String warehouse, String storage, @Nullable ExternalCatalog catalog) {
+            Map<String, String> systemProperties,
+            String warehouse,
+            String storage,
+            String scratch,
+            int writerSlots,
+            @Nullable ExternalCatalog catalog) {
         Threads.scheduler("freshet-table-heartbeat").scheduleRepeatedly(HEARTBEAT_MS, server::heartbeat);
         systemProperties.forEach(System.getProperties()::putIfAbsent);
         TableHost host = new TableHost(
                 warehouse,
                 storage,
+                Path.of(scratch),
+                writerSlots,
                 server,
                 Optional.ofNullable(catalog),
                 server::isWanted,

@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
 final class LazyTableService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LazyTableService.class);
     private static final int MAX_QUEUED_CALLS = 1_000;
+    private static final long HEAP_BYTES_PER_SLOT = 256L << 20;
+    private static final int MAX_DEFAULT_SLOTS = 16;
     private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
@@ -134,6 +136,8 @@ final class LazyTableService implements AutoCloseable {
         return new TableHost(
                 warehouse.isEmpty() ? config.storageUri() : warehouse,
                 config.storageUri(),
+                config.dataDirectory().resolve("table-cache").toAbsolutePath(),
+                writerSlots(config),
                 new QuorumCatalogStore(context.metadata()),
                 config.tableCatalog(),
                 this::isWanted,
@@ -143,6 +147,16 @@ final class LazyTableService implements AutoCloseable {
                 services.scheduler(),
                 services.randomness(),
                 services.meters());
+    }
+
+    private static int writerSlots(ServerConfig config) {
+        int configured = config.kafka().getInt(FreshetKeys.TABLE_WRITER_SLOTS);
+        if (configured > 0) {
+            return configured;
+        }
+        Runtime machine = Runtime.getRuntime();
+        long affordable = Math.min(machine.availableProcessors(), machine.maxMemory() / HEAP_BYTES_PER_SLOT);
+        return (int) Math.max(2, Math.min(MAX_DEFAULT_SLOTS, affordable));
     }
 
     /** Catches up with the quorum first: a user who has deleted a topic may drop its table, which must not be created again. */
