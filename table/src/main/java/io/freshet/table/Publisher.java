@@ -7,15 +7,14 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.table.batch.Round;
 import io.freshet.table.batch.Screening;
+import io.freshet.table.batch.Written;
 import io.freshet.table.catalog.TopicBinding;
 import io.freshet.table.commit.CommitStream;
 import io.freshet.table.commit.History;
 import io.freshet.table.commit.PartitionProgress;
-import io.freshet.table.commit.ProgressChange;
 import io.freshet.table.commit.Rewrites;
 import io.freshet.table.commit.RightOfWay;
 import io.freshet.table.commit.StreamHead;
-import io.freshet.table.commit.TableChange;
 import io.freshet.table.commit.TablePosition;
 import io.freshet.table.commit.TableTraits;
 import io.freshet.table.formats.Decoders;
@@ -25,6 +24,8 @@ import io.freshet.table.letters.LetterTable;
 import io.freshet.table.rows.KeyColumns;
 import io.freshet.table.rows.RowLayout;
 import io.freshet.table.settings.RowSettings;
+import io.freshet.table.split.SplitRounds;
+import io.freshet.table.split.Writers;
 import io.freshet.table.topic.TopicLog;
 import io.freshet.table.topic.TopicLog.OffsetRange;
 import io.freshet.table.topic.TopicLog.TopicIdentity;
@@ -46,7 +47,6 @@ import org.slf4j.event.Level;
  */
 public final class Publisher {
     private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
-    private static final Duration POLL = Duration.ofMillis(200);
 
     /** Without a commit in between. */
     private static final int MAX_FAILURES = 5;
@@ -60,6 +60,8 @@ public final class Publisher {
     private final History history;
     private final RightOfWay corrections;
     private final DeadLetters deadLetters;
+    private final PublisherParts parts;
+    private final SplitRounds splits;
     private final String writer;
     private final Screening screening = new Screening();
 
@@ -69,6 +71,7 @@ public final class Publisher {
             LetterTable letters,
             TopicLog log,
             PublishSettings settings,
+            PublisherParts parts,
             Clock clock,
             Randomness randomness) {
         this.table = table;
@@ -80,6 +83,9 @@ public final class Publisher {
         history = new History(table);
         corrections = new RightOfWay(table);
         deadLetters = new DeadLetters(letters);
+        this.parts = parts;
+        splits = new SplitRounds(
+                table, deadLetters, parts.writers(), settings.rows().lag(), clock, randomness);
         writer = randomness.nextUuid().toString();
     }
 
@@ -122,20 +128,27 @@ public final class Publisher {
                     mapping = TypeMapping.of(table);
                     decoders = Decoders.of(topic.name(), table, settings.rows(), registryWait);
                 }
-                Map<Integer, PartitionProgress> from = start.seek(position);
-                Round round = new Round(
-                        table,
-                        settings.rows(),
-                        decoders,
-                        deadLetters,
-                        randomness.nextUuid().toString(),
-                        from);
-                Optional<Written> written = write(round, from, targets, isStopped, listener);
+                Map<Integer, OffsetRange> ranges = log.ranges();
+                Map<Integer, PartitionProgress> from = start.seek(position, ranges);
+                long beganNanos = clock.nanoTime();
+                listener.entered(Stage.READING);
+                boolean maySplit = !screening.isOn() && !isStopped.getAsBoolean() && !isCaughtUp(targets);
+                Optional<Written> written =
+                        maySplit ? splits.write(position.head(), from, ranges, isStopped) : Optional.empty();
+                if (written.isEmpty()) {
+                    written = soloRound(decoders, from).write(() -> isCaughtUp(targets), isStopped, listener);
+                }
                 if (written.isEmpty()) {
                     continue;
                 }
-                Optional<TablePosition> next = commit(topic, epoch, position, round, written.get(), listener);
-                isDone = written.get().isLast && next.isPresent();
+                Duration writing = Duration.ofNanos(clock.nanoTime() - beganNanos);
+                Optional<TablePosition> next = commit(topic, epoch, position, written.get(), listener);
+                if (next.isPresent() && !next.get().equals(position)) {
+                    Duration committing =
+                            Duration.ofNanos(clock.nanoTime() - beganNanos).minus(writing);
+                    committed(from, written.get(), writing, committing, listener);
+                }
+                isDone = written.get().isLast() && next.isPresent();
                 position = next.isPresent() ? next.get() : stream.read();
                 settle(position);
                 Optional<FreshetException> blocker = log.blocker();
@@ -172,75 +185,15 @@ public final class Publisher {
         }
     }
 
-    /** Dead letters follow the commit that has counted them. */
-    private void settle(TablePosition position) {
-        position.head()
-                .ifPresent(head ->
-                        deadLetters.settle(stream, head, randomness.nextUuid().toString()));
-    }
-
-    /**
-     * The files of one commit.
-     *
-     * @param letters the location of the dead letters
-     * @param isLast whether the publisher ends after the commit
-     */
-    private record Written(TableChange change, Optional<String> letters, boolean isLast) {}
-
-    /** Reads and writes the records of one commit; empty if one of them failed, and they must be read again to find it. */
-    private Optional<Written> write(
-            Round round,
-            Map<Integer, PartitionProgress> from,
-            Map<Integer, OffsetRange> targets,
-            BooleanSupplier isStopped,
-            CommitListener listener) {
-        try {
-            if (screening.isOn()) {
-                round.screen();
-            }
-            listener.entered(Stage.READING);
-            boolean isLast = read(round, from, targets, isStopped);
-            listener.entered(Stage.WRITING);
-            return Optional.of(new Written(round.finish(), round.finishLetters(), isLast));
-        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-            try {
-                round.discard();
-            } catch (RuntimeException leftAsOrphans) {
-                LOG.debug("Failed to delete the files of a failed round of {}", table.name(), leftAsOrphans);
-            }
-            if (screening.failed(e, () -> round.progress(log))) {
-                return Optional.empty();
-            }
-            throw e;
-        }
-    }
-
-    /** Reads for one commit; returns whether it is the last one. */
-    private boolean read(
-            Round round,
-            Map<Integer, PartitionProgress> from,
-            Map<Integer, OffsetRange> targets,
-            BooleanSupplier isStopped) {
-        boolean hasBegun = false;
-        long beganNs = 0;
-        // The failed round may have used up the time slice. If its retry stopped at once, the table would never
-        // advance.
-        boolean mustCatchUp = screening.isRetry();
-        while (true) {
-            boolean isLast = (!mustCatchUp && isStopped.getAsBoolean()) || isCaughtUp(targets);
-            boolean isDue = hasBegun
-                    && clock.nanoTime() - beganNs >= settings.rows().lag().toNanos();
-            if (isLast || isDue || round.isFull() || log.blocker().isPresent()) {
-                round.settle(log);
-                return isLast;
-            }
-            boolean hasRecords = round.read(log, POLL);
-            mustCatchUp = mustCatchUp && hasRecords && !screening.isPast(round.progress(log));
-            if (!hasBegun && !round.progress(log).equals(from)) {
-                hasBegun = true;
-                beganNs = clock.nanoTime();
-            }
-        }
+    private SoloRound soloRound(Decoders decoders, Map<Integer, PartitionProgress> from) {
+        Round round = new Round(
+                table,
+                settings.rows(),
+                decoders,
+                deadLetters,
+                randomness.nextUuid().toString(),
+                from);
+        return new SoloRound(round, log, from, splits.takeSoloLength(), screening, clock);
     }
 
     private boolean isCaughtUp(Map<Integer, OffsetRange> targets) {
@@ -250,53 +203,68 @@ public final class Publisher {
                                 >= target.getValue().end());
     }
 
+    /** Dead letters follow the commit that has counted them. */
+    private void settle(TablePosition position) {
+        position.head()
+                .ifPresent(head ->
+                        deadLetters.settle(stream, head, randomness.nextUuid().toString()));
+    }
+
     /** The position after the commit; empty if another publisher was faster. */
     private Optional<TablePosition> commit(
-            TopicIdentity topic,
-            long epoch,
-            TablePosition position,
-            Round round,
-            Written written,
-            CommitListener listener) {
-        Map<Integer, PartitionProgress> to = round.progress(log);
-        if (to.equals(position.head().map(StreamHead::partitions).orElse(Map.of()))) {
+            TopicIdentity topic, long epoch, TablePosition position, Written written, CommitListener listener) {
+        if (written.to().equals(position.head().map(StreamHead::partitions).orElse(Map.of()))) {
             return Optional.of(position);
         }
-        StreamHead head =
-                new StreamHead(topic.name(), topic.id(), epoch, writer, round.commitId(), to, written.letters);
-        TableChange change = written.change;
+        StreamHead head = new StreamHead(
+                topic.name(), topic.id(), epoch, writer, written.commitId(), written.to(), written.letters());
         listener.entered(Stage.COMMITTING);
         Optional<TablePosition> after;
         try {
-            after = stream.commit(position, head, change);
+            after = parts.indexes().commit(table, position, head, written.change());
         } catch (FreshetException e) {
             if (e.kind() == ErrorKind.FENCED || e.kind() == ErrorKind.MISSING) {
-                discardRejected(round);
+                discardRejected(written);
             }
             throw e;
         }
         if (after.isEmpty()) {
             listener.conflicted();
-            discardRejected(round);
-            return after;
+            discardRejected(written);
         }
-        screening.committed(round, to);
-        listener.committed(report(round.added(), to));
-        int files = change.added().size() + change.deletes().size();
-        if (files > 0) {
-            listener.added(files, round.oldestTimestampMs());
-        }
-        history.committed();
         return after;
     }
 
-    private static CommitReport report(Map<Integer, ProgressChange> added, Map<Integer, PartitionProgress> all) {
-        return new CommitReport(
-                sum(added, ProgressChange::rows),
-                sum(all, PartitionProgress::rows),
-                sum(all, PartitionProgress::gaps),
-                sum(added, ProgressChange::deadLetters),
-                sum(added, ProgressChange::skipped));
+    /** @param from the progress before the commit */
+    private void committed(
+            Map<Integer, PartitionProgress> from,
+            Written written,
+            Duration writing,
+            Duration committing,
+            CommitListener listener) {
+        Map<Integer, PartitionProgress> to = written.to();
+        screening.committed(to);
+        parts.writers()
+                .committed(new Writers.Work(
+                        increase(from, to, PartitionProgress::next), written.writers(), writing, committing));
+        listener.committed(new CommitReport(
+                increase(from, to, PartitionProgress::rows),
+                sum(to, PartitionProgress::rows),
+                sum(to, PartitionProgress::gaps),
+                increase(from, to, PartitionProgress::deadLetters),
+                increase(from, to, PartitionProgress::skipped)));
+        int files = written.change().added().size() + written.change().deletes().size();
+        if (files > 0) {
+            listener.added(files, written.oldestTimestampMs());
+        }
+        history.committed();
+    }
+
+    private static long increase(
+            Map<Integer, PartitionProgress> from,
+            Map<Integer, PartitionProgress> to,
+            ToLongFunction<PartitionProgress> number) {
+        return sum(to, number) - sum(from, number);
     }
 
     private static <T> long sum(Map<Integer, T> partitions, ToLongFunction<T> number) {
@@ -304,9 +272,9 @@ public final class Publisher {
     }
 
     /** Without a history, a commit that succeeded and was followed by another one looks like a rejected one, so its files must stay. */
-    private void discardRejected(Round round) {
+    private void discardRejected(Written written) {
         if (TableTraits.of(table).hasHistory()) {
-            round.discard();
+            written.discard().run();
         }
     }
 }

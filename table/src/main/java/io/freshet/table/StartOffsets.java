@@ -19,7 +19,7 @@ import java.util.Map;
  */
 record StartOffsets(TopicIdentity topic, TopicLog log, PublishSettings settings) {
     /** Moves the log to the first unpublished offsets, and returns the progress there. INVALID if the topic does not continue the table. */
-    Map<Integer, PartitionProgress> seek(TablePosition position) {
+    Map<Integer, PartitionProgress> seek(TablePosition position, Map<Integer, OffsetRange> ranges) {
         position.head().ifPresent(head -> requireOwner(head.topic(), head.topicId()));
         if (!log.identity().equals(topic)) {
             throw new FreshetException(
@@ -30,7 +30,7 @@ record StartOffsets(TopicIdentity topic, TopicLog log, PublishSettings settings)
                 position.head().map(StreamHead::partitions).orElse(Map.of());
         Map<Integer, PartitionProgress> from = new HashMap<>();
         Map<Integer, Long> offsets = new HashMap<>();
-        log.ranges().forEach((partition, range) -> {
+        ranges.forEach((partition, range) -> {
             PartitionProgress before = known.getOrDefault(partition, PartitionProgress.at(range.start()));
             PartitionProgress now = checked(partition, before, range);
             from.put(partition, now);

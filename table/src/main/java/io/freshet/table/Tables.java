@@ -11,6 +11,8 @@ import io.freshet.table.catalog.TableName;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.commit.CommitStream;
 import io.freshet.table.commit.Rewrites;
+import io.freshet.table.formats.Decoders;
+import io.freshet.table.index.KeyIndexes;
 import io.freshet.table.letters.LetterLayout;
 import io.freshet.table.letters.LetterTable;
 import io.freshet.table.retype.WrongColumns;
@@ -18,6 +20,10 @@ import io.freshet.table.rows.ColumnFormat;
 import io.freshet.table.rows.KeyColumns;
 import io.freshet.table.rows.RowLayout;
 import io.freshet.table.settings.RowSettings;
+import io.freshet.table.split.PartWriter;
+import io.freshet.table.split.WriteResult;
+import io.freshet.table.split.WriteTask;
+import io.freshet.table.split.Writers;
 import io.freshet.table.topic.ConsumerLog;
 import io.freshet.table.topic.TopicLog;
 import io.freshet.table.upkeep.Upkeep;
@@ -64,10 +70,40 @@ public final class Tables {
             PublishSettings settings,
             BooleanSupplier isStopped,
             CommitListener listener) {
+        try (KeyIndexes indexes = KeyIndexes.temporary()) {
+            publish(warehouse, log, settings, new PublisherParts(Writers.NONE, indexes), isStopped, listener);
+        }
+    }
+
+    /** The same with writers and key indexes that outlive the call. */
+    public static void publish(
+            Warehouse warehouse,
+            TopicLog log,
+            PublishSettings settings,
+            PublisherParts parts,
+            BooleanSupplier isStopped,
+            CommitListener listener) {
         Table table = warehouse.openOrCreate(settings.table(), settings.newTable());
         requireFormats(settings, RowLayout.of(table));
         WrongColumns.check(table, log, settings.rows());
-        publish(table, letters(warehouse, settings.table()), log, settings, isStopped, listener);
+        new Publisher(
+                        table,
+                        letters(warehouse, settings.table()),
+                        log,
+                        settings,
+                        parts,
+                        Clock.system(),
+                        Randomness.secure())
+                .run(isStopped, listener);
+    }
+
+    /** Writes the files of one writer, for the table's committer; see {@link PartWriter#write}. */
+    public static WriteResult write(
+            Warehouse warehouse, TopicLog log, PublishSettings settings, WriteTask task, BooleanSupplier mustFinish) {
+        Table table = warehouse.open(settings.table());
+        RegistryWait wait = new RegistryWait(Clock.system(), mustFinish, true);
+        return new PartWriter(table, letters(warehouse, settings.table()), log, settings.rows(), Clock.system())
+                .write(task, () -> Decoders.of(settings.topic(), table, settings.rows(), wait), mustFinish);
     }
 
     /** The same for tables that are open. */
@@ -78,7 +114,11 @@ public final class Tables {
             PublishSettings settings,
             BooleanSupplier isStopped,
             CommitListener listener) {
-        new Publisher(table, letters, log, settings, Clock.system(), Randomness.secure()).run(isStopped, listener);
+        try (KeyIndexes indexes = KeyIndexes.temporary()) {
+            PublisherParts parts = new PublisherParts(Writers.NONE, indexes);
+            new Publisher(table, letters, log, settings, parts, Clock.system(), Randomness.secure())
+                    .run(isStopped, listener);
+        }
     }
 
     /** The dead letters of a table. */

@@ -5,7 +5,9 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.index.KeyIndexes;
 import io.freshet.table.settings.RowSettings;
+import io.freshet.table.split.Writers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,14 +40,17 @@ final class PublishedTopic {
 
     List<CommitReport> publish(Warehouse warehouse, Clock clock) {
         List<CommitReport> commits = new ArrayList<>();
-        new Publisher(
-                        table(warehouse),
-                        Tables.letters(warehouse, NAME),
-                        topic.open(),
-                        PublishSettings.of("orders", NAME, settings).endingWhenCaughtUp(true),
-                        clock,
-                        Randomness.secure())
-                .run(() -> false, commits::add);
+        try (KeyIndexes indexes = KeyIndexes.temporary()) {
+            new Publisher(
+                            table(warehouse),
+                            Tables.letters(warehouse, NAME),
+                            topic.open(),
+                            PublishSettings.of("orders", NAME, settings).endingWhenCaughtUp(true),
+                            new PublisherParts(Writers.NONE, indexes),
+                            clock,
+                            Randomness.secure())
+                    .run(() -> false, commits::add);
+        }
         return commits;
     }
 

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.runtime.Clock;
-import io.freshet.common.runtime.Randomness;
 import io.freshet.table.TableReport.PartitionReport;
 import io.freshet.table.catalog.FaultyWarehouse;
 import io.freshet.table.catalog.TableName;
@@ -58,14 +56,13 @@ class PublisherTest {
 
     private List<CommitReport> publish(Warehouse warehouse, PublishSettings settings) {
         List<CommitReport> commits = new ArrayList<>();
-        new Publisher(
-                        table(warehouse, ColumnFormat.string),
-                        Tables.letters(warehouse, NAME),
-                        topic.open(),
-                        settings,
-                        Clock.system(),
-                        Randomness.secure())
-                .run(() -> false, commits::add);
+        Tables.publish(
+                table(warehouse, ColumnFormat.string),
+                Tables.letters(warehouse, NAME),
+                topic.open(),
+                settings,
+                () -> false,
+                commits::add);
         return commits;
     }
 

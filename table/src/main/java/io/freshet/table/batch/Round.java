@@ -3,6 +3,7 @@ package io.freshet.table.batch;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.table.columns.GrowingTable;
 import io.freshet.table.commit.PartitionProgress;
 import io.freshet.table.commit.ProgressChange;
 import io.freshet.table.commit.TableChange;
@@ -50,6 +51,7 @@ public final class Round {
     /** Null in a trial, which ignores the records that do not fit. */
     private final @Nullable DeadLetters deadLetters;
 
+    private final boolean isUpsert;
     private final RowBatch batch;
     private final Map<Integer, Count> counts = new HashMap<>();
     private final Supplier<Trial> trials;
@@ -83,6 +85,7 @@ public final class Round {
         skipsTombstones = settings.envelope() == Envelope.debezium
                 && settings.mode() == TableMode.append
                 && TypeMapping.of(table) != TypeMapping.V1;
+        isUpsert = settings.mode() == TableMode.upsert;
         batch = new RowBatch(table, settings, decoders, commitId, from);
         trials = () -> new Trial(table, settings, decoders);
     }
@@ -122,20 +125,50 @@ public final class Round {
     }
 
     private void convert(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
-        for (Converted converted : batch.convert(records)) {
-            Count count = countOf(converted.record());
-            if (skipsTombstones && converted.record().value() == null) {
-                count.skipped++;
-            } else if (converted.isFitting()) {
-                count.digest += batch.add(converted);
-                count.rows++;
-                long timestampMs = converted.record().timestamp();
-                if (timestampMs >= 0) {
-                    oldestTimestampMs = Math.min(oldestTimestampMs, timestampMs);
+        batch.convert(records).forEach(this::add);
+    }
+
+    /**
+     * What {@link #addIndependent} has not added.
+     *
+     * @param needsColumns whether the records need other columns; otherwise the first one depends on other partitions
+     */
+    public record Rest(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records, boolean needsColumns) {}
+
+    /** Adds records as long as they affect neither the columns nor other partitions. If there is a rest, nothing more can be added. */
+    public Optional<Rest> addIndependent(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
+        if (batch.columns().isPresent()) {
+            return Optional.of(new Rest(records, true));
+        }
+        batch.freezeColumns();
+        int count = 0;
+        try {
+            for (Converted converted : batch.convert(records)) {
+                if (isUpsert && converted.dependsOnOtherPartitions()) {
+                    return Optional.of(new Rest(records.subList(count, records.size()), false));
                 }
-            } else {
-                addUnfit(converted.record(), converted.reason());
+                add(converted);
+                count++;
             }
+        } catch (GrowingTable.Frozen e) {
+            return Optional.of(new Rest(records.subList(count, records.size()), true));
+        }
+        return Optional.empty();
+    }
+
+    private void add(Converted converted) {
+        Count count = countOf(converted.record());
+        if (skipsTombstones && converted.record().value() == null) {
+            count.skipped++;
+        } else if (converted.isFitting()) {
+            count.digest += batch.add(converted);
+            count.rows++;
+            long timestampMs = converted.record().timestamp();
+            if (timestampMs >= 0) {
+                oldestTimestampMs = Math.min(oldestTimestampMs, timestampMs);
+            }
+        } else {
+            addUnfit(converted.record(), converted.reason());
         }
     }
 
@@ -179,13 +212,17 @@ public final class Round {
     /** Ends the reading. Upserts that need an earlier row are resolved now, and some may turn out not to fit. */
     public void settle(TopicLog log) {
         Map<Integer, OffsetRange> ranges = new HashMap<>();
-        IntPredicate isCaughtUp = partition -> {
+        settle(partition -> {
             if (ranges.isEmpty()) {
                 ranges.putAll(log.ranges());
             }
             OffsetRange range = ranges.get(partition);
             return range != null && log.position(partition) >= range.end();
-        };
+        });
+    }
+
+    /** @param isCaughtUp whether a partition has been read to its end */
+    public void settle(IntPredicate isCaughtUp) {
         batch.settle(isCaughtUp).forEach((record, reason) -> {
             Count count = Objects.requireNonNull(counts.get(record.partition()));
             count.rows--;

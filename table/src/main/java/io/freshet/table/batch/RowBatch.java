@@ -83,6 +83,11 @@ public final class RowBatch {
         converter = new RowConverter(this.table, decoders, settings.envelope() == Envelope.debezium, from.size() > 1);
     }
 
+    /** Makes {@link #convert} throw {@link GrowingTable.Frozen} instead of changing the columns. */
+    void freezeColumns() {
+        table.freeze();
+    }
+
     /** Reports which records fit; nothing is written yet. Each must be added before the next is taken, which may change the columns. */
     public Iterable<Converted> convert(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
         return converter.convert(records, slice -> {

@@ -49,9 +49,12 @@ public final class Screening {
         return true;
     }
 
-    public void committed(Round round, Map<Integer, PartitionProgress> to) {
-        isRetry = false;
+    public void written(Round round) {
         hasRejected = round.hasTrialRejected();
+    }
+
+    public void committed(Map<Integer, PartitionProgress> to) {
+        isRetry = false;
         if (isPast(to)) {
             suspectEnds = Map.of();
         }

@@ -18,6 +18,14 @@ public final class GrowingTable {
     private final Schema before;
     private final List<SchemaChange.Step> steps = new ArrayList<>();
     private @Nullable Transaction preview;
+    private boolean isFrozen;
+
+    /** The records need other columns than a frozen table has. */
+    public static final class Frozen extends RuntimeException {
+        private Frozen() {
+            super("Only the committer may change the columns", null, false, false);
+        }
+    }
 
     /** @param arrangement that its files are to have */
     public GrowingTable(Table table, Arrangement arrangement) {
@@ -27,6 +35,11 @@ public final class GrowingTable {
         if (!arrangement.isIn(table)) {
             arrangement.applyTo(preview());
         }
+    }
+
+    /** From now on {@link #grow} throws {@link Frozen}. */
+    public void freeze() {
+        isFrozen = true;
     }
 
     /** With the new columns; for writing files. */
@@ -43,6 +56,9 @@ public final class GrowingTable {
      * @param names of these columns
      */
     public void grow(StructType columns, OtherNames names) {
+        if (isFrozen) {
+            throw new Frozen();
+        }
         SchemaChange.Step step = new SchemaChange.Step(columns, names);
         SchemaChange.apply(preview(), step);
         arrangement.applyTo(preview());

@@ -21,4 +21,15 @@ public record Converted(
     public boolean isFitting() {
         return reason.isEmpty();
     }
+
+    /** Whether it is a TRUNCATE or a part of a key change, whose effect on an upsert table depends on the records of other partitions. */
+    public boolean dependsOnOtherPartitions() {
+        if (change instanceof RowChange.Write write) {
+            return write.isMove() || write.oldKey() != null;
+        }
+        if (change instanceof RowChange.Delete delete) {
+            return delete.isMove();
+        }
+        return change != null || record.headers().lastHeader(KeyedRecords.OLD_KEY) != null;
+    }
 }

@@ -34,7 +34,7 @@ final class KeyedRecords {
     /** Debezium's headers on the delete and on the create of a key change. */
     private static final String NEW_KEY = "__debezium.newkey";
 
-    private static final String OLD_KEY = "__debezium.oldkey";
+    static final String OLD_KEY = "__debezium.oldkey";
     private static final String DELETED = "__deleted";
 
     private final GrowingTable table;

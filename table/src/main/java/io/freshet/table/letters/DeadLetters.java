@@ -75,6 +75,28 @@ public final class DeadLetters {
         return new LetterFile(openOrCreate(), commitId);
     }
 
+    /** A commit names one file of letters. Returns that file for the files of several writers, which it replaces. */
+    public Optional<String> merge(String commitId, List<String> locations) {
+        if (locations.size() <= 1) {
+            return locations.stream().findFirst();
+        }
+        LetterFile merged = newFile(commitId);
+        try {
+            locations.forEach(location -> merged.copy(openOrCreate().io().newInputFile(location)));
+        } catch (RuntimeException e) {
+            merged.discard();
+            throw e;
+        }
+        String location = merged.finish();
+        locations.forEach(this::delete);
+        return Optional.of(location);
+    }
+
+    /** Deletes a file of letters, which no commit may have named. */
+    public void delete(String location) {
+        openOrCreate().io().deleteFile(location);
+    }
+
     /**
      * Makes the letters those that {@code head} has counted. Does nothing if it is not the newest commit of {@code main} any more: the
      * letters of later commits would look like those of a rollback.

@@ -1,10 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.letters;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.table.rows.RowFile;
 import io.freshet.table.rows.RowLayout;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.Record;
+import org.apache.iceberg.exceptions.NotFoundException;
+import org.apache.iceberg.formats.FormatModelRegistry;
+import org.apache.iceberg.formats.ReadBuilder;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.io.InputFile;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +38,17 @@ public final class LetterFile {
                 LetterLayout.REASON,
                 reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) + "..." : reason);
         return file.add(row);
+    }
+
+    /** Adds the rows of another file of dead letters. */
+    void copy(InputFile source) {
+        ReadBuilder<Record, ?> reader = FormatModelRegistry.readBuilder(FileFormat.PARQUET, Record.class, source);
+        try (CloseableIterable<Record> rows = reader.project(layout.schema()).build()) {
+            rows.forEach(file::add);
+        } catch (IOException | UncheckedIOException | NotFoundException e) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "Cannot read " + source.location() + ": " + e.getMessage(), e);
+        }
     }
 
     /** Whether the file is so large that it should be committed. */

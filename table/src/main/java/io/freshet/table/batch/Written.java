@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.table.batch;
+
+import io.freshet.table.commit.PartitionProgress;
+import io.freshet.table.commit.TableChange;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The files of one commit, before it is made.
+ *
+ * @param to the progress of all partitions after the commit
+ * @param letters the location of the dead letters
+ * @param oldestTimestampMs of the records that became rows
+ * @param writers how many have contributed
+ * @param isLast whether the publisher ends after the commit
+ * @param discard deletes the files, which must not be in the table
+ */
+public record Written(
+        String commitId,
+        Map<Integer, PartitionProgress> to,
+        TableChange change,
+        Optional<String> letters,
+        OptionalLong oldestTimestampMs,
+        int writers,
+        boolean isLast,
+        Runnable discard) {}
