@@ -3,7 +3,7 @@ package io.freshet.table.query;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.table.rows.DeletedKeys;
+import io.freshet.table.rows.DeletedRows;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +18,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.iceberg.DataFile;
@@ -62,7 +63,7 @@ final class SnapshotView {
         List<String> selects = new ArrayList<>();
         if (snapshot.isPresent()) {
             for (Map.Entry<List<FileColumn>, Alike> group :
-                    files(table, schema, snapshot.get()).entrySet()) {
+                    files(table, snapshot.get()).entrySet()) {
                 String select = "SELECT " + Projection.of(columns, group.getKey()) + " FROM ";
                 Alike alike = group.getValue();
                 if (!alike.whole.isEmpty()) {
@@ -81,7 +82,7 @@ final class SnapshotView {
                 : String.join(" UNION ALL ", selects);
     }
 
-    private Map<List<FileColumn>, Alike> files(Table table, Schema schema, Snapshot snapshot) throws SQLException {
+    private Map<List<FileColumn>, Alike> files(Table table, Snapshot snapshot) throws SQLException {
         List<FileScanTask> tasks = new ArrayList<>();
         try (CloseableIterable<FileScanTask> planned =
                 table.newScan().useSnapshot(snapshot.snapshotId()).planFiles()) {
@@ -92,11 +93,10 @@ final class SnapshotView {
         copies.requireRoom(table, tasks.stream().map(FileScanTask::file).toList());
         Map<List<FileColumn>, Alike> groups = new LinkedHashMap<>();
         Path deletedRows = copies.newPath("csv");
-        Map<FileScanTask, BitSet> byKey = DeletedKeys.of(table, tasks);
+        Map<FileScanTask, BitSet> positions = DeletedRows.of(table, tasks);
         try (BufferedWriter deleted = Files.newBufferedWriter(deletedRows)) {
             for (FileScanTask task : tasks) {
-                BitSet known = byKey.get(task);
-                BitSet gone = known == null ? DeletedRows.of(table, schema, task) : known;
+                BitSet gone = Objects.requireNonNull(positions.get(task));
                 if (gone.cardinality() < task.file().recordCount()) {
                     Path file = copies.of(table, parquet(task.file()));
                     Alike alike = groups.computeIfAbsent(columns(file), ignored -> new Alike());

@@ -10,7 +10,6 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  * commit, and all earlier files need it: here each is read once for all, not once for each. Holds a limited number of keys in memory, and
  * reads the files' key columns again for the next ones.
  */
-public final class DeletedKeys {
+final class DeletedKeys {
     private static final int MAX_KEYS = 200_000;
 
     private final Table table;
     private final Collection<FileScanTask> tasks;
-    private final Map<FileScanTask, BitSet> deleted = new IdentityHashMap<>();
+    private final Map<FileScanTask, BitSet> deleted;
 
     /** Files of deleted keys that have the same columns and hold for the same partitions, and the data files that they concern. */
     private static final class Group {
@@ -54,35 +53,29 @@ public final class DeletedKeys {
         }
     }
 
-    private DeletedKeys(Table table, Collection<FileScanTask> tasks) {
+    private DeletedKeys(Table table, Collection<FileScanTask> tasks, Map<FileScanTask, BitSet> deleted) {
         this.table = table;
         this.tasks = tasks;
+        this.deleted = deleted;
     }
 
-    /** For each task, the numbers of its deleted rows in the order in which they are read; tasks of which {@link #isAll} is false are missing. */
-    public static Map<FileScanTask, BitSet> of(Table table, Collection<FileScanTask> tasks) {
-        DeletedKeys keys =
-                new DeletedKeys(table, tasks.stream().filter(DeletedKeys::isAll).toList());
+    /** Adds the positions of the rows that equality deletes hide to {@code deleted}, which has an entry for each task. */
+    static void addTo(Map<FileScanTask, BitSet> deleted, Table table, Collection<FileScanTask> tasks) {
         try {
-            keys.find();
+            new DeletedKeys(table, tasks, deleted).find();
         } catch (IOException | UncheckedIOException e) {
-            throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Cannot read the files of " + table.name() + ": " + e.getMessage(), e);
+            throw FileRows.unreadable(table, e);
         }
-        return keys.deleted;
-    }
-
-    /** Whether rows of a file are deleted by their keys only. Other engines may delete them by their positions too. */
-    static boolean isAll(FileScanTask task) {
-        return task.deletes().stream().allMatch(file -> file.content() == FileContent.EQUALITY_DELETES);
     }
 
     private void find() throws IOException {
         Map<String, Group> groups = new LinkedHashMap<>();
         Map<String, Group> byFile = new HashMap<>();
         for (FileScanTask task : tasks) {
-            deleted.put(task, new BitSet());
             for (DeleteFile file : task.deletes()) {
+                if (file.content() != FileContent.EQUALITY_DELETES) {
+                    continue;
+                }
                 Group group = byFile.get(file.location());
                 if (group == null) {
                     Set<Integer> columns = new TreeSet<>(file.equalityFieldIds());
@@ -143,10 +136,10 @@ public final class DeletedKeys {
             return;
         }
         for (FileScanTask task : group) {
-            BitSet rows = deleted.getOrDefault(task, new BitSet());
+            BitSet rows = Objects.requireNonNull(deleted.get(task));
             long writtenAt = task.file().dataSequenceNumber();
             int number = 0;
-            try (CloseableIterable<Record> keys = open(table, task, columns)) {
+            try (CloseableIterable<Record> keys = FileRows.open(table, task, columns)) {
                 for (Record row : keys) {
                     Long at = deletedAt.get(keyOf(row));
                     if (at != null && at > writtenAt) {
@@ -165,12 +158,5 @@ public final class DeletedKeys {
             key.add(KeyValues.comparable(row.get(i)));
         }
         return key;
-    }
-
-    /** All rows of the file, deleted ones too. */
-    static CloseableIterable<Record> open(Table table, FileScanTask task, Schema columns) {
-        ReadBuilder<Record, ?> file = FormatModelRegistry.readBuilder(
-                task.file().format(), Record.class, table.io().newInputFile(task.file()));
-        return file.project(columns).split(task.start(), task.length()).build();
     }
 }

@@ -1,86 +1,90 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.rows;
 
+import static java.util.Objects.requireNonNull;
+
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.data.GenericDeleteFilter;
-import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.data.Record;
-import org.apache.iceberg.data.parquet.GenericParquetReaders;
+import org.apache.iceberg.formats.FormatModelRegistry;
+import org.apache.iceberg.formats.ReadBuilder;
 import org.apache.iceberg.io.CloseableIterable;
-import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.util.PartitionUtil;
 
-/** Reads the rows of files that are not deleted. */
+/** Reads the rows of files that are not deleted. Tasks are whole files, as {@code planFiles} returns them. */
 public final class FileRows {
     private FileRows() {}
 
-    /** The same as for one file, for many together: that is much quicker if others have deleted rows by key. */
+    /** Receives rows with their places. */
+    public interface PlacedReader {
+        void accept(FileScanTask task, int position, Record row);
+    }
+
+    /** Passes each row to {@code reader}, with these columns. Each delete file is read once. */
     public static void read(Table table, Collection<FileScanTask> tasks, Schema columns, Consumer<Record> reader) {
-        Map<FileScanTask, BitSet> deleted = DeletedKeys.of(table, tasks);
+        readPlaced(table, tasks, columns, (task, position, row) -> reader.accept(row));
+    }
+
+    /** The same for one file. In a loop over files, this reads the delete files that they share many times. */
+    public static void read(Table table, FileScanTask task, Schema columns, Consumer<Record> reader) {
+        read(table, List.of(task), columns, reader);
+    }
+
+    /** The same with the file and the position of each row. */
+    public static void readPlaced(Table table, Collection<FileScanTask> tasks, Schema columns, PlacedReader reader) {
+        Map<FileScanTask, BitSet> deleted = DeletedRows.of(table, tasks);
         for (FileScanTask task : tasks) {
-            BitSet gone = deleted.get(task);
-            if (gone == null) {
-                read(table, task, columns, reader);
-            } else {
-                readWithout(gone, table, task, columns, reader);
-            }
+            readWithout(requireNonNull(deleted.get(task)), table, task, columns, reader);
         }
     }
 
-    private static void readWithout(
-            BitSet gone, Table table, FileScanTask task, Schema columns, Consumer<Record> reader) {
-        int number = 0;
-        try (CloseableIterable<Record> rows = DeletedKeys.open(table, task, columns)) {
+    /** Reads the rows of one file other than those at the positions {@code gone}; see {@link DeletedRows}. */
+    public static void readWithout(BitSet gone, Table table, FileScanTask task, Schema columns, PlacedReader reader) {
+        if (gone.cardinality() == task.file().recordCount()) {
+            return;
+        }
+        int position = 0;
+        try (CloseableIterable<Record> rows = open(table, task, columns)) {
             for (Record row : rows) {
-                if (!gone.get(number)) {
-                    reader.accept(row);
+                if (!gone.get(position)) {
+                    reader.accept(task, position, row);
                 }
-                number++;
+                position++;
             }
         } catch (IOException | UncheckedIOException e) {
             throw unreadable(table, e);
         }
     }
 
-    private static FreshetException unreadable(Table table, Exception e) {
+    /** All rows of the file, including deleted ones. The columns may include those of row lineage. */
+    static CloseableIterable<Record> open(Table table, FileScanTask task, Schema columns) {
+        ReadBuilder<Record, ?> file = FormatModelRegistry.readBuilder(
+                task.file().format(), Record.class, table.io().newInputFile(task.file()));
+        if (columns.findField(MetadataColumns.ROW_ID.fieldId()) != null) {
+            Map<Integer, Object> inherited = new HashMap<>(PartitionUtil.constantsMap(task));
+            inherited
+                    .keySet()
+                    .removeIf(id -> !MetadataColumns.metadataFieldIds().contains(id));
+            file.idToConstant(inherited);
+        }
+        return file.project(columns).build();
+    }
+
+    /** The error for a file of the table that cannot be read. */
+    public static FreshetException unreadable(Table table, Exception e) {
         return new FreshetException(
                 ErrorKind.UNAVAILABLE, "Cannot read the files of " + table.name() + ": " + e.getMessage(), e);
-    }
-
-    /** Gives each row to {@code reader}, with these columns. */
-    public static void read(Table table, FileScanTask task, Schema columns, Consumer<Record> reader) {
-        GenericDeleteFilter deletes = new GenericDeleteFilter(table.io(), task, columns, columns);
-        Schema needed = deletes.requiredSchema();
-        try (CloseableIterable<Record> rows =
-                deletes.filter(Parquet.read(table.io().newInputFile(task.file()))
-                        .project(needed)
-                        .split(task.start(), task.length())
-                        .createReaderFunc(inFile -> GenericParquetReaders.buildReader(needed, inFile))
-                        .build())) {
-            rows.forEach(row -> reader.accept(only(columns, row)));
-        } catch (IOException | UncheckedIOException e) {
-            throw unreadable(table, e);
-        }
-    }
-
-    /** Without what was only needed to find deleted rows, which stands at the end. */
-    private static Record only(Schema columns, Record row) {
-        if (row.size() == columns.columns().size()) {
-            return row;
-        }
-        Record copy = GenericRecord.create(columns);
-        for (int i = 0; i < copy.size(); i++) {
-            copy.set(i, row.get(i));
-        }
-        return copy;
     }
 }

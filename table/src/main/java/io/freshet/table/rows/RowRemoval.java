@@ -5,7 +5,10 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileScanTask;
@@ -49,15 +52,16 @@ public final class RowRemoval {
         String offset = RowLayout.KAFKA + "." + RowLayout.OFFSET;
         Expression range =
                 Expressions.and(Expressions.greaterThanOrEqual(offset, from), Expressions.lessThan(offset, to));
-        try (CloseableIterable<FileScanTask> tasks =
+        List<FileScanTask> tasks = new ArrayList<>();
+        try (CloseableIterable<FileScanTask> planned =
                 table.newScan().filter(range).planFiles()) {
-            for (FileScanTask task : tasks) {
-                run(task, isTaken, listener);
-            }
+            planned.forEach(tasks::add);
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE, "Cannot read the files of " + table.name() + ": " + e.getMessage(), e);
         }
+        Map<FileScanTask, BitSet> deleted = DeletedRows.of(table, tasks);
+        tasks.forEach(task -> run(task, Objects.requireNonNull(deleted.get(task)), isTaken, listener));
         kept = files.finish();
     }
 
@@ -71,16 +75,17 @@ public final class RowRemoval {
         }
     }
 
-    private void run(FileScanTask task, Predicate<RowPlace> isTaken, Listener listener) {
+    private void run(FileScanTask task, BitSet gone, Predicate<RowPlace> isTaken, Listener listener) {
         Schema origin = table.schema().select(RowLayout.KAFKA);
         long[] taken = new long[1];
-        FileRows.read(table, task, origin, row -> taken[0] += isTaken.test(RowPlace.of(row)) ? 1 : 0);
+        FileRows.readWithout(
+                gone, table, task, origin, (file, position, row) -> taken[0] += isTaken.test(RowPlace.of(row)) ? 1 : 0);
         boolean hasFields = RowLayout.of(table).value().hasColumns();
         boolean isReplaced = taken[0] > 0;
         if (isReplaced) {
             removed.add(task.file());
         }
-        FileRows.read(table, task, shape.schema(), row -> {
+        FileRows.readWithout(gone, table, task, shape.schema(), (file, position, row) -> {
             RowPlace place = RowPlace.of(row);
             if (!isTaken.test(place)) {
                 listener.kept(place, isReplaced ? files.add(table, shape, row, 0) : RowDigest.of(row, hasFields));

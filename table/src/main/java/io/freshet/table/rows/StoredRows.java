@@ -54,7 +54,7 @@ final class StoredRows {
     }
 
     private boolean hasAny(FileScanTask task, Set<List<Object>> wanted) {
-        try (CloseableIterable<Record> rows = DeletedKeys.open(table, task, keys.columns())) {
+        try (CloseableIterable<Record> rows = FileRows.open(table, task, keys.columns())) {
             for (Record row : rows) {
                 List<Object> key = keys.keyOf(row);
                 if (key != null && wanted.contains(key)) {
