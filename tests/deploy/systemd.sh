@@ -61,9 +61,9 @@ expect "other users cannot read the configuration" "640 root:freshet 600 root:ro
   "$(host 'stat -c "%a %U:%G" /etc/freshet/{server.properties,environment} | xargs')"
 expect "the unit is valid" "" "$(host 'systemd-analyze verify --man=no freshet.service 2>&1')"
 host 'systemd-analyze security --threshold=20 freshet | tail -n 1' || fail "the unit's exposure level is above 2.0"
-# The server runs chrt on the table writer only after a minute, so the same call is tried at the start.
+# The server runs chrt only when it starts the table writer, so the same call is tried at the start.
 host 'mkdir /etc/systemd/system/freshet.service.d
-  printf "[Service]\nExecStartPre=chrt --idle 0 true\nNoExecPaths=/tmp\nEnvironment='$quick'\n" >/etc/systemd/system/freshet.service.d/test.conf
+  printf "[Service]\nExecStartPre=chrt --batch 0 true\nNoExecPaths=/tmp\nEnvironment='$quick'\n" >/etc/systemd/system/freshet.service.d/test.conf
   systemctl daemon-reload'
 
 guide "Install and start"

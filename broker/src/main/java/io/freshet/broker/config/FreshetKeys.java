@@ -47,6 +47,7 @@ public final class FreshetKeys {
     public static final String CONSOLE_SCHEMA_REGISTRY = "console.schema.registry";
     public static final String TABLE_WAREHOUSE_URI = "table.warehouse.uri";
     public static final String TABLE_WRITER_PROCESS = "table.writer.process";
+    public static final String TABLE_WRITER_CPU_PERCENT = "table.writer.cpu.percent";
     public static final String TABLE_WRITER_SLOTS = "table.writer.slots";
     public static final String TABLE_MAINTENANCE_INTERVAL_MS = "table.maintenance.interval.ms";
     public static final String TABLE_CATALOG_ACCESS = "table.catalog.access";
@@ -281,9 +282,17 @@ public final class FreshetKeys {
                     BOOLEAN,
                     true,
                     MEDIUM,
-                    "Whether tables are written by a separate low-priority process that uses only spare CPU. If"
-                            + " false, table writers share the broker's heap and priority, which uses less memory"
-                            + " but slows down clients.")
+                    "Whether tables are written by a separate process. If false, table writers share the broker's heap"
+                            + " and garbage collections, which uses less memory but slows down clients.")
+            .define(
+                    TABLE_WRITER_CPU_PERCENT,
+                    INT,
+                    50,
+                    ConfigDef.Range.between(1, 100),
+                    MEDIUM,
+                    "The share of the broker's CPUs, in percent, that table writers may use on a busy machine when"
+                            + " their tables are behind. Within table.lag.ms they use only as much of it as they"
+                            + " need. Spare CPU is always available to them.")
             .define(
                     TABLE_MAINTENANCE_INTERVAL_MS,
                     LONG,

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
  * @param storage URI of the cluster's own object store, whose objects tables must not access
  * @param scratch a local directory for caches, which may not exist yet. No other process uses it, and deleting it is always safe
  * @param writerSlots the maximum number of threads that convert records to rows at the same time
+ * @param writerCpuPercent the share of a busy machine's CPU for writers whose tables are behind
  * @param catalog where the newest metadata of each table are remembered
  * @param external the catalog that tables are in, if it is another one; {@code catalog} then only has why tables are paused or stalled
  * @param isWanted whether a topic is still there, and still to be this table, as of the call; may block
@@ -31,6 +32,7 @@ public record TableHost(
         String storage,
         Path scratch,
         int writerSlots,
+        int writerCpuPercent,
         CatalogStore catalog,
         Optional<ExternalCatalog> external,
         Predicate<TopicTable> isWanted,

@@ -10,6 +10,7 @@ import io.freshet.table.rows.HeapSize;
 import io.freshet.table.rows.KeyColumns;
 import io.freshet.table.rows.RowChange;
 import io.freshet.table.rows.RowLayout;
+import io.freshet.table.rows.WriterMemory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -34,6 +35,7 @@ public final class RowConverter {
 
     private static final long SLOT_BYTES = 8;
 
+    private final long maxSliceBytes = Math.min(MAX_SLICE_BYTES, WriterMemory.slotBytes() / 8);
     private final GrowingTable table;
     private final Decoders decoders;
     private final Turns turns = new Turns();
@@ -101,7 +103,7 @@ public final class RowConverter {
         List<Draft> drafts = new ArrayList<>();
         long rowBytes = SLOT_BYTES * layout().schema().columns().size();
         long sizeBytes = 0;
-        while (sizeBytes < MAX_SLICE_BYTES && records.hasNext()) {
+        while (sizeBytes < maxSliceBytes && records.hasNext()) {
             ConsumerRecord<byte @Nullable [], byte @Nullable []> record = records.next();
             turns.step();
             try {

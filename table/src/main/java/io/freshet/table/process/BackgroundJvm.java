@@ -10,7 +10,6 @@ import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,15 +19,12 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts a Java process with this one's classes, which soon gets only the CPU that others leave. */
+/** Starts a Java process with this one's classes, for work that is not sensitive to latency. */
 public final class BackgroundJvm {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundJvm.class);
 
-    /** It loads and compiles its classes at normal priority: on a busy machine a table that is taken over would else stand for long. */
-    private static final Duration START_TIME = Duration.ofMinutes(1);
-
-    /** The command fails when a thread ends while it runs. */
-    private static final int PRIORITY_TRIES = 3;
+    /** Under Linux's batch policy a thread has the normal weight, but does not preempt others when it wakes up. It needs no privileges. */
+    private static final List<String> BATCH_POLICY = List.of("chrt", "--batch", "0");
 
     /** Options that the JVM reads before any code runs. Others may hold secrets, or name ports and files that are this process's. */
     private static final Pattern EARLY_OPTION =
@@ -50,7 +46,7 @@ public final class BackgroundJvm {
 
     /** What it logs goes to this process's log. UNAVAILABLE if it cannot be started. */
     public static Process start(Class<?> main, boolean exitsOnOutOfMemory) {
-        List<String> command = new ArrayList<>();
+        List<String> command = new ArrayList<>(batchPolicy());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(EARLY_OPTION.asMatchPredicate())
@@ -68,8 +64,6 @@ public final class BackgroundJvm {
         try {
             Process process = builder.start();
             Threads.newThread("freshet-table-writer", () -> LogRelay.copy(process.getErrorStream()))
-                    .start();
-            Threads.newThread("freshet-table-priority", () -> lowerPriorityLater(process))
                     .start();
             return process;
         } catch (IOException e) {
@@ -94,22 +88,21 @@ public final class BackgroundJvm {
                 .collect(Collectors.toMap(name -> name, name -> System.getProperty(name, "")));
     }
 
-    /** Under Linux's idle policy a process gives its core up at once; with a nice value only when its time slice ends. */
-    private static void lowerPriorityLater(Process process) {
-        Threads.pause(START_TIME);
-        String pid = Long.toString(process.pid());
-        List<String> command = System.getProperty("os.name").equals("Linux")
-                ? List.of("chrt", "--all-tasks", "--idle", "--pid", "0", pid)
-                : List.of("renice", "19", "-p", pid);
-        for (int i = 0; i < PRIORITY_TRIES; i++) {
-            if (!process.isAlive() || succeeds(command)) {
-                return;
-            }
+    /** The start of the command line; empty if the policy is not available. */
+    private static List<String> batchPolicy() {
+        if (!System.getProperty("os.name").equals("Linux")) {
+            return List.of();
         }
-        LOG.warn(
-                "The table writer runs at normal priority, which may increase client latency. To "
-                        + "lower its priority, install or allow this command: {}",
-                String.join(" ", command));
+        List<String> trial =
+                Stream.concat(BATCH_POLICY.stream(), Stream.of("true")).toList();
+        if (succeeds(trial)) {
+            return BATCH_POLICY;
+        }
+        LOG.info(
+                "The table writer runs with the broker's scheduling policy, which may increase client latency. To use"
+                        + " the batch policy, install or allow this command: {}",
+                String.join(" ", trial));
+        return List.of();
     }
 
     private static boolean succeeds(List<String> command) {

@@ -21,8 +21,8 @@ record FileLimits(long bufferBytes, long descriptionBytes) {
     private static final int COLUMN_BYTES = 60;
     private static final int COLUMN_METRICS_BYTES = 300;
 
-    static FileLimits ofHeap(long heapBytes) {
-        return new FileLimits(Math.min(MAX_BUFFER_BYTES, heapBytes / 10), heapBytes / 4);
+    static FileLimits ofSlot(long slotBytes) {
+        return new FileLimits(Math.min(MAX_BUFFER_BYTES, slotBytes / 5), slotBytes / 2);
     }
 
     /** For the rows that one open file sorts at a time. */

@@ -25,6 +25,7 @@ import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.io.OutputFileFactory;
 import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.util.PropertyUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,6 +89,7 @@ public final class RowFile {
                     .setAll(withoutDictionaries(content.plainColumns()))
                     .setAll(SIZE_CHECKS)
                     .forTable(table)
+                    .set(TableProperties.PARQUET_ROW_GROUP_SIZE_BYTES, Long.toString(rowGroupBytes(table)))
                     .schema(content.schema())
                     .withSpec(spec)
                     .withPartition(partition)
@@ -97,6 +99,15 @@ public final class RowFile {
         } catch (IOException | UncheckedIOException | AlreadyExistsException e) {
             throw unwritable(output, e);
         }
+    }
+
+    /** A row group stays in memory until it is complete, and a writer has up to three open files. */
+    private static long rowGroupBytes(Table table) {
+        int wanted = PropertyUtil.propertyAsInt(
+                table.properties(),
+                TableProperties.PARQUET_ROW_GROUP_SIZE_BYTES,
+                TableProperties.PARQUET_ROW_GROUP_SIZE_BYTES_DEFAULT);
+        return Math.min(wanted, WriterMemory.slotBytes() / 8);
     }
 
     private static Map<String, String> withoutDictionaries(Set<String> columns) {

@@ -47,7 +47,7 @@ public final class RowFiles {
 
     /** @param commitId is in the names of the files, and no other commit may use it */
     public RowFiles(String commitId) {
-        this(commitId, FileLimits.ofHeap(Runtime.getRuntime().maxMemory()));
+        this(commitId, FileLimits.ofSlot(WriterMemory.slotBytes()));
     }
 
     RowFiles(String commitId, FileLimits limits) {

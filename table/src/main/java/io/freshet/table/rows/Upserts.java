@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Upserts {
     private static final long MAX_BYTES = 96L << 20;
 
+    private final long maxBytes = Math.min(MAX_BYTES, WriterMemory.slotBytes() / 4);
     private final boolean isOrdered;
     private final Map<List<Object>, RowVersion> latest = new LinkedHashMap<>();
 
@@ -153,7 +154,7 @@ public final class Upserts {
 
     /** Whether it is time to commit. */
     public boolean isFull() {
-        return sizeBytes >= MAX_BYTES;
+        return sizeBytes >= maxBytes;
     }
 
     /** The latest TRUNCATE of this commit. */

@@ -7,6 +7,9 @@ import io.freshet.table.CommitListener;
 import io.freshet.table.PublishSettings;
 import io.freshet.table.Tables;
 import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.cpu.CpuGovernor;
+import io.freshet.table.cpu.RoundPacing;
+import io.freshet.table.rows.WriterMemory;
 import io.freshet.table.topic.ConsumerLog;
 import io.freshet.table.upkeep.Upkeep;
 import java.time.Duration;
@@ -20,16 +23,26 @@ final class LocalWriter implements TableWriter {
     private final Warehouse warehouse;
     private final LogPool logs;
     private final Upkeep upkeep;
+    private final CpuGovernor governor;
+    private final RoundPacing pacing;
 
     LocalWriter(TableHost host, Warehouse warehouse) {
         this.host = host;
         this.warehouse = warehouse;
-        this.logs = new LogPool(host.clients());
+        this.logs = new LogPool(host.clients(), 2 * host.writerSlots());
+        this.governor = new CpuGovernor(host.writerCpuPercent(), host.clock());
+        this.pacing = new RoundPacing(governor, host.clock());
+        WriterMemory.divideAmong(host.writerSlots());
         this.upkeep = new Upkeep(host.clock(), host.randomness(), UPKEEP);
     }
 
     @Override
     public void publish(TopicTable topic, BooleanSupplier isStopped, CommitListener listener) {
+        Duration lag = TopicSettings.of(topic).rows().lag();
+        pacing.run(topic.topic(), lag, isStopped, mustEnd -> publishRound(topic, mustEnd, listener));
+    }
+
+    private void publishRound(TopicTable topic, BooleanSupplier isStopped, CommitListener listener) {
         ConsumerLog log = logs.take(topic.topic());
         boolean isSound = false;
         try {
@@ -56,7 +69,8 @@ final class LocalWriter implements TableWriter {
 
     @Override
     public void maintain(TopicTable topic) {
-        Tables.maintain(warehouse.forTopic(topic), TopicSettings.of(topic).table(), upkeep);
+        governor.runMaintenance(() -> Tables.maintain(
+                warehouse.forTopic(topic), TopicSettings.of(topic).table(), upkeep));
     }
 
     @Override

@@ -21,10 +21,13 @@ final class LogPool implements AutoCloseable {
             "default.api.timeout.ms", "30000");
 
     private final Supplier<Map<String, Object>> settings;
+    private final int maxIdle;
     private final Deque<ConsumerLog> idle = new ArrayDeque<>();
     private boolean isClosed;
 
-    LogPool(Supplier<Map<String, Object>> settings) {
+    /** @param maxIdle each idle client keeps its buffers and connections */
+    LogPool(Supplier<Map<String, Object>> settings, int maxIdle) {
+        this.maxIdle = maxIdle;
         this.settings = settings;
     }
 
@@ -44,7 +47,7 @@ final class LogPool implements AutoCloseable {
 
     void giveBack(ConsumerLog log) {
         synchronized (this) {
-            if (!isClosed) {
+            if (!isClosed && idle.size() < maxIdle) {
                 idle.push(log);
                 return;
             }

@@ -100,7 +100,7 @@ final class ProcessWriter implements TableWriter {
     public Optional<String> problem() {
         return silentFor(SILENCE_TO_STALL)
                 .map(silent -> NAME + " (PID " + silent.pid() + ") does not respond: it is suspended, hangs or gets no"
-                        + " CPU. If the machine has no idle CPU, move the table with table.brokers");
+                        + " CPU. If the machine is overloaded, move the table with table.brokers");
     }
 
     private Optional<Process> silentFor(Duration time) {
@@ -144,6 +144,7 @@ final class ProcessWriter implements TableWriter {
                     host.storage(),
                     (isIsolated ? host.scratch().resolve("isolated") : host.scratch()).toString(),
                     host.writerSlots(),
+                    host.writerCpuPercent(),
                     host.external().orElse(null));
         } catch (RuntimeException e) {
             child = null;

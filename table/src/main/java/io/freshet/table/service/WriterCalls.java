@@ -25,6 +25,7 @@ public final class WriterCalls {
                 String storage,
                 String scratch,
                 int writerSlots,
+                int writerCpuPercent,
                 @Nullable ExternalCatalog catalog);
 
         void publish(TopicTable topic, long round);

@@ -67,6 +67,7 @@ public final class WriterMain implements WriterCalls.OfWriter {
             String storage,
             String scratch,
             int writerSlots,
+            int writerCpuPercent,
             @Nullable ExternalCatalog catalog) {
         Threads.scheduler("freshet-table-heartbeat").scheduleRepeatedly(HEARTBEAT_MS, server::heartbeat);
         systemProperties.forEach(System.getProperties()::putIfAbsent);
@@ -75,6 +76,7 @@ public final class WriterMain implements WriterCalls.OfWriter {
                 storage,
                 Path.of(scratch),
                 writerSlots,
+                writerCpuPercent,
                 server,
                 Optional.ofNullable(catalog),
                 server::isWanted,

@@ -3,6 +3,7 @@ package io.freshet.table.topic;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.table.rows.WriterMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,8 +33,11 @@ public final class ConsumerLog implements TopicLog {
     /** Kafka's default. */
     private static final int RECORDS_PER_POLL = 500;
 
-    /** The records of one poll may take this fraction of the heap. Decoding copies them, and a broker runs two rounds at a time. */
+    /** One batch may take this fraction of the heap, so that more slots do not make a topic unreadable. */
     private static final int HEAP_DIVISOR = 8;
+
+    /** Several batches may take this fraction of a writer's memory. Decoding copies them. */
+    private static final int SLOT_DIVISOR = 4;
 
     private final String topic;
     private final Map<String, ?> clientSettings;
@@ -82,7 +86,10 @@ public final class ConsumerLog implements TopicLog {
         try {
             KafkaConsumer<byte[], byte[]> consumer =
                     new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-            FetchGuard guard = new FetchGuard(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, RECORDS_PER_POLL);
+            FetchGuard guard = new FetchGuard(
+                    Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
+                    WriterMemory.slotBytes() / SLOT_DIVISOR,
+                    RECORDS_PER_POLL);
             FetchHook.install(consumer, guard);
             return new ConsumerLog(topic, clientSettings, admin, consumer, guard);
         } catch (KafkaException e) {

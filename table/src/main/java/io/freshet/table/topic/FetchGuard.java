@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FetchGuard {
     private final long limitBytes;
+    private final long totalBytes;
     private final int recordsPerPoll;
     private final BufferSupplier buffers = BufferSupplier.create();
 
@@ -35,7 +36,12 @@ final class FetchGuard {
     private final byte[] placeholderKey =
             Randomness.secure().nextUuid().toString().getBytes(StandardCharsets.US_ASCII);
 
-    FetchGuard(long limitBytes, int recordsPerPoll) {
+    /**
+     * @param limitBytes for one batch
+     * @param totalBytes for all batches of a response, unless there is only one
+     */
+    FetchGuard(long limitBytes, long totalBytes, int recordsPerPoll) {
+        this.totalBytes = Math.min(limitBytes, totalBytes);
         this.limitBytes = limitBytes;
         this.recordsPerPoll = recordsPerPoll;
     }
@@ -54,7 +60,7 @@ final class FetchGuard {
 
     /** Modifies {@code response}. */
     void bound(FetchResponseData response) {
-        long roomBytes = limitBytes;
+        long roomBytes = totalBytes;
         for (FetchResponseData.FetchableTopicResponse topic : response.responses()) {
             for (PartitionData partition : topic.partitions()) {
                 if (partition.records() instanceof MemoryRecords records) {
@@ -73,7 +79,7 @@ final class FetchGuard {
                 long bytes = batch instanceof DefaultRecordBatch current && !batch.isControlBatch()
                         ? BatchHeap.estimate(current, recordsPerPoll, limitBytes, buffers)
                         : 0;
-                if (bytes > room) {
+                if (bytes > (room == totalBytes ? limitBytes : room)) {
                     partition.setRecords(
                             position == 0 && bytes > limitBytes
                                     ? placeholder(batch)

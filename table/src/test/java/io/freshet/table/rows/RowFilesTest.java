@@ -220,7 +220,7 @@ class RowFilesTest {
 
     @Test
     void aCommitIsDueAtTheMaximumOfPartitions() {
-        FileLimits limits = FileLimits.ofHeap(1 << 30);
+        FileLimits limits = FileLimits.ofSlot(1 << 29);
         files = new RowFiles("added", limits);
         RowFiles upserts = new RowFiles("reserved", limits);
         while (!files.isFull()) {

@@ -33,7 +33,7 @@ class FetchGuardTest {
     }
 
     private static void bound(PartitionData... partitions) {
-        new FetchGuard(100_000, 10)
+        new FetchGuard(100_000, 50_000, 10)
                 .bound(new FetchResponseData()
                         .setResponses(List.of(new FetchableTopicResponse().setPartitions(List.of(partitions)))));
     }
@@ -50,6 +50,14 @@ class FetchGuardTest {
 
         assertThat(batches(first)).extracting(RecordBatch::baseOffset).containsExactly(0L);
         assertThat(batches(second)).isEmpty();
+    }
+
+    @Test
+    void severalBatchesHaveALowerLimitThanOne() {
+        PartitionData partition = partition(batch(0, 1, 20_000, 0), batch(1, 1, 20_000, 0), batch(2, 1, 20_000, 0));
+        bound(partition);
+
+        assertThat(batches(partition)).extracting(RecordBatch::baseOffset).containsExactly(0L, 1L);
     }
 
     @Test

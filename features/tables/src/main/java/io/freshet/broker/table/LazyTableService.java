@@ -138,6 +138,7 @@ final class LazyTableService implements AutoCloseable {
                 config.storageUri(),
                 config.dataDirectory().resolve("table-cache").toAbsolutePath(),
                 writerSlots(config),
+                config.kafka().getInt(FreshetKeys.TABLE_WRITER_CPU_PERCENT),
                 new QuorumCatalogStore(context.metadata()),
                 config.tableCatalog(),
                 this::isWanted,
