@@ -265,6 +265,17 @@
           <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <dependency>
+        <groupId>io.openlineage</groupId><artifactId>openlineage-java</artifactId><version>1.55.0</version>
+        <exclusions>
+          <exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>commons-logging</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>io.micrometer</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.apache.commons</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.apache.httpcomponents.client5</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><version>${lincheck.version}</version></dependency>
       <dependency>
