@@ -64,7 +64,7 @@ final class TableCheck {
         Map<Integer, PartitionRows> lettersFound = letters(whole, head, found);
         boolean isUpsert = KeyColumns.of(table).isPresent();
         Map<Integer, Long> compared = isUpsert
-                ? checkUpserts(head, lettersFound, topic, settings)
+                ? new UpsertCheck(table, head, findings).run(lettersFound, topic, settings)
                 : topic.map(log -> new TopicComparison(head, found, lettersFound, findings).run(log))
                         .orElse(Map.of());
         List<PartitionReport> partitions = new ArrayList<>();
@@ -167,14 +167,6 @@ final class TableCheck {
             findings.add(where + "there are rows outside the published offset range [" + progress.start() + ", "
                     + progress.next() + ")");
         }
-    }
-
-    private Map<Integer, Long> checkUpserts(
-            StreamHead head, Map<Integer, PartitionRows> lettersFound, Optional<TopicLog> topic, RowSettings settings) {
-        UpsertCheck check = new UpsertCheck(table, findings);
-        check.readRows(head);
-        return topic.map(log -> check.compare(head, lettersFound, log, settings))
-                .orElse(Map.of());
     }
 
     private void requireSame(StreamHead head, TopicLog topic) {

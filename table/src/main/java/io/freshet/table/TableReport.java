@@ -1,19 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a check has found.
  *
  * @param snapshotId the one that was read; 0 if there is none
  * @param findings everything that is wrong, for people; none if the table is sound
+ * @param index null if the table does not use a key index
  */
 public record TableReport(
-        String table, String topic, long snapshotId, List<PartitionReport> partitions, List<String> findings) {
+        String table,
+        String topic,
+        long snapshotId,
+        List<PartitionReport> partitions,
+        List<String> findings,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable IndexReport index) {
     public TableReport {
         partitions = List.copyOf(partitions);
         findings = List.copyOf(findings);
+    }
+
+    public TableReport(
+            String table, String topic, long snapshotId, List<PartitionReport> partitions, List<String> findings) {
+        this(table, topic, snapshotId, partitions, findings, null);
+    }
+
+    /** The comparison of the publisher's key index with the table. */
+    public record IndexReport(Result result, String detail) {
+        /** In the spelling of the output. */
+        public enum Result {
+            matches,
+            differs,
+            skipped
+        }
     }
 
     /**

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table;
 
-import io.freshet.common.ErrorKind;
-import io.freshet.common.FreshetException;
+import static java.util.Objects.requireNonNull;
+
+import io.freshet.table.KeyGroups.Entry;
 import io.freshet.table.columns.Arrangement;
 import io.freshet.table.columns.GrowingTable;
 import io.freshet.table.commit.PartitionProgress;
@@ -10,6 +11,7 @@ import io.freshet.table.commit.StreamHead;
 import io.freshet.table.formats.Converted;
 import io.freshet.table.formats.Decoders;
 import io.freshet.table.formats.RowConverter;
+import io.freshet.table.rows.LiveRows;
 import io.freshet.table.rows.Origin;
 import io.freshet.table.rows.PartitionRows;
 import io.freshet.table.rows.RowChange;
@@ -19,7 +21,6 @@ import io.freshet.table.settings.Envelope;
 import io.freshet.table.settings.RowSettings;
 import io.freshet.table.topic.TopicLog;
 import io.freshet.table.topic.TopicLog.OffsetRange;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,74 +29,141 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.data.IcebergGenerics;
 import org.apache.iceberg.data.Record;
-import org.apache.iceberg.io.CloseableIterable;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies that an upsert table has the latest row of each key and no other, no row from before a TRUNCATE, and no placeholder of Debezium.
- * It keeps all keys in memory. Used by one thread.
+ * Keys spill to disk. Used by one thread.
  */
 final class UpsertCheck {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final String PLACEHOLDER = "__debezium_unavailable_value";
     private static final ByteBuffer PLACEHOLDER_BYTES = ByteBuffer.wrap(PLACEHOLDER.getBytes(StandardCharsets.UTF_8));
+    private static final int MAX_KEYS_IN_MEMORY = 200_000;
+    private static final int SHOWN_KEY_CHARS = 100;
+    private static final List<Kind> KINDS = List.of(Kind.values());
 
     private final Table table;
+    private final StreamHead head;
     private final RowKeys keys;
     private final List<String> findings;
-    private final Map<List<Object>, Origin> rows = new HashMap<>();
     private final Map<Integer, Long> compared = new TreeMap<>();
-    private final Map<List<Object>, Latest> newest = new HashMap<>();
+
+    /** Where the comparison with the topic starts; a partition is missing if the topic has none of its published records. */
+    private final Map<Integer, Long> starts = new HashMap<>();
 
     /** The latest TRUNCATE of each partition. */
     private final Map<Integer, Origin> truncates = new HashMap<>();
 
-    /** What the latest record of a key demands. */
-    private record Latest(Origin origin, State state) {}
+    private final KeyFinding doubled = new KeyFinding("rows have a missing or duplicate key");
+    private final KeyFinding missing = new KeyFinding("keys of the topic are missing from the table");
+    private final KeyFinding outdated =
+            new KeyFinding("keys have an outdated row or a row that should have been deleted");
+    private final KeyFinding foreign = new KeyFinding("rows have keys that are not in the topic");
+    private long truncated;
 
-    private enum State {
+    /** What is known about a key: a row of the table, or what a record demands. */
+    private enum Kind {
+        ROW,
         WRITTEN,
         DELETED,
-        /** Written if it had an earlier row, which the topic does not show; skipped otherwise. */
+        /** Written if the key had a row, which the topic may not show; skipped otherwise. */
         UNKNOWN
     }
 
-    UpsertCheck(Table table, List<String> findings) {
+    /** The newest row and the latest record of one key. */
+    private static final class Key {
+        @Nullable
+        Origin row;
+
+        @Nullable
+        Origin olderRow;
+
+        long rows;
+
+        @Nullable
+        Origin record;
+
+        Kind demand = Kind.UNKNOWN;
+
+        void add(Entry entry) {
+            Kind kind = KINDS.get(entry.kind());
+            Origin origin = entry.origin();
+            if (kind != Kind.ROW) {
+                record = origin;
+                demand = kind == Kind.UNKNOWN && demand == Kind.WRITTEN ? Kind.WRITTEN : kind;
+                return;
+            }
+            rows++;
+            if (row != null && origin.isBefore(row)) {
+                olderRow = origin;
+            } else {
+                olderRow = row;
+                row = origin;
+            }
+        }
+    }
+
+    UpsertCheck(Table table, StreamHead head, List<String> findings) {
         this.table = table;
+        this.head = head;
         this.findings = findings;
         keys = RowKeys.of(table);
     }
 
-    /** Reads all rows, and finds what is wrong with them whatever the topic contains. */
-    void readRows(StreamHead head) {
-        Optional<Origin> truncate = Truncation.of(
-                        table, partition -> progress(head, partition).rows())
-                .map(Truncation::origin);
-        boolean isDebezium = RowSettings.of(PublishSettings.of(table)).envelope() != Envelope.none;
-        long doubled = 0;
-        long placeholders = 0;
-        long unstamped = 0;
-        try (CloseableIterable<Record> all = IcebergGenerics.read(table).build()) {
-            for (Record row : all) {
-                List<Object> key = keys.keyOf(row);
-                doubled += key == null || rows.put(key, Origin.of(row)) != null ? 1 : 0;
-                unstamped += key != null && !keys.isStamped(row, key) ? 1 : 0;
-                placeholders += isDebezium && hasPlaceholder(row) ? 1 : 0;
-            }
-        } catch (IOException e) {
-            throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Cannot read the files of " + table.name() + ": " + e.getMessage(), e);
+    /**
+     * Reads all rows, and compares them with the newest record of each key that the topic still has. Returns how many records were read,
+     * by partition.
+     *
+     * @param letters records that did not fit, which are passed over
+     */
+    Map<Integer, Long> run(Map<Integer, PartitionRows> letters, Optional<TopicLog> topic, RowSettings settings) {
+        Truncation.of(table, partition -> progress(partition).rows())
+                .ifPresent(last -> truncates.put(last.origin().partition(), last.origin()));
+        try (KeyGroups groups = new KeyGroups(MAX_KEYS_IN_MEMORY)) {
+            readRows(groups);
+            topic.ifPresent(log -> readRecords(groups, letters, log, settings));
+            groups.fold(Key::new, Key::add, this::judge);
         }
-        add(doubled, "rows have a missing or duplicate key");
-        add(unstamped, "rows have a " + RowKeys.TEXT + " that does not match their key");
-        add(placeholders, "rows contain Debezium's placeholder " + PLACEHOLDER + " instead of a value");
-        truncate.ifPresent(origin -> truncates.put(origin.partition(), origin));
-        removeTruncated();
+        add(truncated, "rows are from before a TRUNCATE");
+        List.of(doubled, missing, outdated, foreign).forEach(finding -> finding.reportTo(findings));
+        suggestBackfill();
+        return compared;
+    }
+
+    private void readRows(KeyGroups groups) {
+        boolean isDebezium = RowSettings.of(PublishSettings.of(table)).envelope() != Envelope.none;
+        AtomicLong placeholders = new AtomicLong();
+        AtomicLong unstamped = new AtomicLong();
+        LiveRows.read(table, row -> {
+            List<Object> key = keys.keyOf(row);
+            if (key == null) {
+                doubled.add("null", Origin.of(row));
+            } else {
+                groups.add(entry(key, Kind.ROW, Origin.of(row)));
+                unstamped.addAndGet(keys.isStamped(row, key) ? 0 : 1);
+            }
+            placeholders.addAndGet(isDebezium && hasPlaceholder(row) ? 1 : 0);
+        });
+        add(unstamped.get(), "rows have a " + RowKeys.TEXT + " that does not match their key");
+        add(placeholders.get(), "rows contain Debezium's placeholder " + PLACEHOLDER + " instead of a value");
+    }
+
+    /** A long key is replaced by its start and a hash. */
+    private static Entry entry(List<Object> key, Kind kind, Origin origin) {
+        String text = RowKeys.text(key);
+        if (text.length() > KeyGroups.MAX_KEY_CHARS) {
+            text = text.substring(0, SHOWN_KEY_CHARS) + "... #"
+                    + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+        }
+        return new Entry(text, KINDS.indexOf(kind), origin);
     }
 
     private static boolean hasPlaceholder(@Nullable Object value) {
@@ -109,25 +177,13 @@ final class UpsertCheck {
         return PLACEHOLDER.equals(value) || PLACEHOLDER_BYTES.equals(value);
     }
 
-    private void removeTruncated() {
-        int before = rows.size();
-        rows.values().removeIf(this::isTruncated);
-        add(before - rows.size(), "rows are from before a TRUNCATE");
-    }
-
     private boolean isTruncated(Origin origin) {
         return truncates.values().stream().anyMatch(origin::isBefore);
     }
 
-    /**
-     * Compares with the newest record of each key that the topic still has; returns how many records were read, by partition.
-     *
-     * @param letters records that did not fit, which are passed over
-     */
-    Map<Integer, Long> compare(
-            StreamHead head, Map<Integer, PartitionRows> letters, TopicLog topic, RowSettings settings) {
+    private void readRecords(
+            KeyGroups groups, Map<Integer, PartitionRows> letters, TopicLog topic, RowSettings settings) {
         Map<Integer, OffsetRange> ranges = topic.ranges();
-        Map<Integer, Long> starts = new HashMap<>();
         head.partitions().forEach((partition, progress) -> {
             OffsetRange range = ranges.get(partition);
             if (range != null && range.start() < progress.next()) {
@@ -139,78 +195,94 @@ final class UpsertCheck {
                 Decoders.of(table, settings, () -> true),
                 settings.envelope() == Envelope.debezium);
         topic.seek(starts);
-        while (starts.keySet().stream().anyMatch(partition -> topic.position(partition) < next(head, partition))) {
+        while (starts.keySet().stream().anyMatch(partition -> topic.position(partition) < next(partition))) {
             for (Converted converted : converter.convert(topic.poll(POLL))) {
                 ConsumerRecord<?, ?> record = converted.record();
                 RowChange change = converted.change();
-                if (record.offset() < next(head, record.partition())) {
+                if (record.offset() < next(record.partition())) {
                     compared.merge(record.partition(), 1L, Long::sum);
                     PartitionRows unfit = letters.getOrDefault(record.partition(), new PartitionRows());
                     // An earlier release made a dead letter of a TRUNCATE, and kept the rows.
                     if (change instanceof RowChange.Truncate
                             || (change != null && !unfit.offsets().contains(record.offset()))) {
-                        note(change, progress(head, record.partition()).skipped() > 0);
+                        note(groups, change, progress(record.partition()).skipped() > 0);
                     }
                 }
             }
         }
-        removeTruncated();
-        judge(starts);
-        return compared;
     }
 
     /** @param maySkip whether records of the partition were skipped, which leaves no dead letter */
-    private void note(RowChange change, boolean maySkip) {
+    private void note(KeyGroups groups, RowChange change, boolean maySkip) {
         Origin origin = change.origin();
         if (change instanceof RowChange.Write write) {
-            Latest earlier = newest.get(write.oldKey() == null ? write.key() : write.oldKey());
-            boolean isCertain = write.unchanged() == null
-                    || (earlier != null && earlier.state() == State.WRITTEN && !write.isMove());
-            if (write.oldKey() != null && !write.isMove()) {
-                newest.put(write.oldKey(), new Latest(origin, State.DELETED));
+            List<Object> oldKey = write.oldKey();
+            if (oldKey != null && !write.isMove()) {
+                groups.add(entry(oldKey, Kind.DELETED, origin));
             }
-            newest.put(write.key(), new Latest(origin, isCertain || !maySkip ? State.WRITTEN : State.UNKNOWN));
+            if (write.unchanged() == null || !maySkip) {
+                groups.add(entry(write.key(), Kind.WRITTEN, origin));
+                return;
+            }
+            if (oldKey != null) {
+                // The values come from another key, so an earlier record of this key proves nothing.
+                groups.add(entry(write.key(), Kind.DELETED, origin));
+            }
+            groups.add(entry(write.key(), Kind.UNKNOWN, origin));
         } else if (change instanceof RowChange.Delete delete) {
-            newest.put(delete.key(), new Latest(origin, State.DELETED));
+            groups.add(entry(delete.key(), Kind.DELETED, origin));
         } else {
             truncates.merge(origin.partition(), origin, (one, other) -> one.isBefore(other) ? other : one);
         }
     }
 
-    private static PartitionProgress progress(StreamHead head, int partition) {
+    private PartitionProgress progress(int partition) {
         return head.partitions().getOrDefault(partition, PartitionProgress.at(0));
     }
 
-    private static long next(StreamHead head, int partition) {
-        return progress(head, partition).next();
+    private long next(int partition) {
+        return progress(partition).next();
     }
 
-    private void judge(Map<Integer, Long> starts) {
-        long missing = 0;
-        long old = 0;
-        for (Map.Entry<List<Object>, Latest> one : newest.entrySet()) {
-            Origin wanted = one.getValue().origin();
-            State state = one.getValue().state();
-            Origin found = rows.get(one.getKey());
-            if (found == null) {
-                missing += state == State.WRITTEN && !isTruncated(wanted) ? 1 : 0;
-            } else if (state == State.DELETED
-                    || (wanted.partition() == found.partition() && wanted.offset() != found.offset())) {
-                old++;
-            }
+    private void judge(String name, Key key) {
+        for (long i = 1; i < key.rows; i++) {
+            doubled.add(name, requireNonNull(key.olderRow));
         }
-        long foreign = rows.entrySet().stream()
-                .filter(row -> !newest.containsKey(row.getKey()))
-                .filter(row -> isStillThere(row.getValue(), starts))
-                .count();
-        add(missing, "keys of the topic are missing from the table");
-        add(old, "keys have an outdated row or a row that should have been deleted");
-        add(foreign, "rows have keys that are not in the topic");
+        Origin found = key.row;
+        if (found != null && isTruncated(found)) {
+            truncated++;
+            found = null;
+        }
+        Origin wanted = key.record;
+        if (wanted == null) {
+            if (found != null && isStillThere(found)) {
+                foreign.add(name, found);
+            }
+        } else if (found == null) {
+            if (key.demand == Kind.WRITTEN && !isTruncated(wanted)) {
+                missing.add(name, wanted);
+            }
+        } else if (key.demand == Kind.DELETED
+                || (wanted.partition() == found.partition() && wanted.offset() != found.offset())) {
+            outdated.add(name, wanted);
+        }
     }
 
     /** Whether the topic has not deleted the row's record. */
-    private static boolean isStillThere(Origin row, Map<Integer, Long> starts) {
+    private boolean isStillThere(Origin row) {
         return row.offset() >= starts.getOrDefault(row.partition(), Long.MAX_VALUE);
+    }
+
+    private void suggestBackfill() {
+        Map<Integer, Long> from = new TreeMap<>(missing.firstOffsets());
+        outdated.firstOffsets().forEach((partition, offset) -> from.merge(partition, offset, Math::min));
+        if (!from.isEmpty()) {
+            findings.add("To publish these records again, run freshet table backfill --topic " + head.topic()
+                    + " --from "
+                    + from.entrySet().stream()
+                            .map(start -> start.getKey() + ":" + start.getValue())
+                            .collect(Collectors.joining(",")));
+        }
     }
 
     private void add(long count, String what) {

@@ -53,6 +53,8 @@ final class HttpRouteRows {
             get("/api/storage/topics/{topic}", permitted(200)),
             get("/api/tables", authenticated(200)),
             get("/api/tables/{topic}", permitted(404)),
+            get("/api/tables/{topic}/index", permitted(404)),
+            send("DELETE", "/api/tables/{topic}/index", "", superUser(404)),
             send("POST", "/iceberg/v1/oauth/tokens", "{}", List.of(400, 400, 400, 400)),
             get("/iceberg/v1/config", authenticated(200)),
             get("/iceberg/v1/namespaces", authenticated(200)),

@@ -4,18 +4,19 @@ package io.freshet.cli.table;
 import static io.freshet.cli.output.TextTable.left;
 import static io.freshet.cli.output.TextTable.right;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.cli.http.HttpLogin;
 import io.freshet.cli.output.Printing;
 import io.freshet.cli.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.table.TableReaders;
 import io.freshet.common.table.WrongColumn;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -33,9 +34,8 @@ import picocli.CommandLine.Option;
 /** {@code freshet table info}: the tables that the cluster makes of its topics. */
 @Command(
         name = "info",
-        description =
-                "Shows the status of the tables that the cluster publishes (table.enable), and the reason if one is"
-                        + " paused or stalled.",
+        description = "Shows the status of the tables that the cluster publishes (table.enable), the reason if one is"
+                + " paused or stalled, and which query engines can read them.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class InfoCommand implements Callable<Integer> {
@@ -63,8 +63,7 @@ final class InfoCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     InfoCommand() {}
 
-    /** A {@link io.freshet.common.table.TableState} with the table's wrong columns, which a broker of an earlier release omits. */
-    @JsonIgnoreProperties(ignoreUnknown = true)
+    /** A {@link io.freshet.common.table.TableState} with the table's wrong columns and readers, which a broker of an earlier release omits. */
     record Info(
             String topic,
             String table,
@@ -78,7 +77,10 @@ final class InfoCommand implements Callable<Integer> {
             List<WrongColumn> wrongColumns,
 
             @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            String rewriteCommand) {}
+            String rewriteCommand,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            TableReaders readers) {}
 
     @Override
     public Integer call() {
@@ -97,6 +99,7 @@ final class InfoCommand implements Callable<Integer> {
         } else {
             print.table(rows(states));
             states.stream().filter(state -> !state.wrongColumns().isEmpty()).forEach(this::printWrongColumns);
+            states.forEach(this::printReaders);
         }
         print.json(states);
         return 0;
@@ -115,7 +118,40 @@ final class InfoCommand implements Callable<Integer> {
                 info.rows(),
                 info.committedAtMs(),
                 info.wrongColumns(),
-                info.rewriteCommand() + " --http " + http + " --bootstrap-server HOST:PORT");
+                info.rewriteCommand() + " --http " + http + " --bootstrap-server HOST:PORT",
+                info.readers());
+    }
+
+    /** In a list of all tables, those that every engine reads are omitted. */
+    private void printReaders(Info state) {
+        TableReaders readers = state.readers();
+        if (readers == null
+                || (topic == null
+                        && readers.unable().isEmpty()
+                        && readers.unknown().isEmpty())) {
+            return;
+        }
+        print.text(
+                "%n%s has format version %d, contains %s and writes %s.",
+                state.table(),
+                readers.formatVersion(),
+                readers.contains().isEmpty() ? "no deletes" : String.join(" and ", readers.contains()),
+                readers.writes().isEmpty() ? "no deletes" : readers.writes());
+        printEngines("Readable (tested):", readers.tested());
+        printEngines("Readable (documented):", readers.documented());
+        printEngines("Depends on the version:", readers.unknown());
+        printEngines("Not readable:", readers.unable());
+        if (!readers.convertCommand().isEmpty()) {
+            print.text(
+                    "To replace the equality deletes, run: %s%s",
+                    readers.convertCommand(), http.equals(LOCAL) ? "" : " --http " + http);
+        }
+    }
+
+    private void printEngines(String label, List<String> engines) {
+        if (!engines.isEmpty()) {
+            print.text("  %-24s%s", label, String.join(", ", engines));
+        }
     }
 
     private void printWrongColumns(Info state) {
@@ -160,7 +196,9 @@ final class InfoCommand implements Callable<Integer> {
                         ErrorKind.UNAVAILABLE,
                         http + " returned HTTP " + response.statusCode() + ": " + response.body());
             }
-            return new ObjectMapper().readValue(response.body(), new TypeReference<List<Info>>() {});
+            return new ObjectMapper()
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .readValue(response.body(), new TypeReference<List<Info>>() {});
         } catch (JsonProcessingException | IllegalArgumentException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             InfoCommand.class,
             PublishCommand.class,
             VerifyCommand.class,
+            ReindexCommand.class,
             MaintainCommand.class,
             RollbackCommand.class,
             PauseCommand.class,

@@ -2,6 +2,7 @@
 package io.freshet.common.table;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a table holds.
@@ -11,6 +12,7 @@ import java.util.List;
  * @param deadLetters name of the table of records that did not fit; empty if there were none
  * @param deadLetterCount how many it has
  * @param rewriteCommand the command that fixes {@code wrongColumns}, without the options that locate the cluster; empty if there are none
+ * @param readers null if there is no table yet
  */
 public record TableDetails(
         List<Snapshot> snapshots,
@@ -18,7 +20,8 @@ public record TableDetails(
         String deadLetters,
         long deadLetterCount,
         List<WrongColumn> wrongColumns,
-        String rewriteCommand) {
+        String rewriteCommand,
+        @Nullable TableReaders readers) {
     public TableDetails {
         snapshots = List.copyOf(snapshots);
         wrongColumns = List.copyOf(wrongColumns);
@@ -26,7 +29,7 @@ public record TableDetails(
 
     /** Of a table without wrong columns. */
     public TableDetails(List<Snapshot> snapshots, int snapshotCount, String deadLetters, long deadLetterCount) {
-        this(snapshots, snapshotCount, deadLetters, deadLetterCount, List.of(), "");
+        this(snapshots, snapshotCount, deadLetters, deadLetterCount, List.of(), "", null);
     }
 
     /**

@@ -24,6 +24,9 @@ public interface TableService extends AutoCloseable {
     /** What the table of a topic holds; nothing if there is none yet. */
     CompletableFuture<TableDetails> details(TopicTable topic);
 
+    /** Starts an action on the key index of a table that is published here, or returns its result; see {@link IndexStatus#PENDING}. */
+    IndexStatus index(TopicTable topic, IndexAction action);
+
     /**
      * Why the topic's table could not take keys or values of a schema; empty if it can.
      *

@@ -49,6 +49,16 @@ public final class RowDigest {
         return state ^ (state >>> 32);
     }
 
+    public static long ofText(String text) {
+        return addBytes(START, text);
+    }
+
+    /** The digest of a key and where its row is stored; {@code fileDigest} is {@link #ofText} of the file's location. */
+    public static long ofPlace(byte[] key, long fileDigest, long position) {
+        long state = add(add(addArray(START, key), position), fileDigest);
+        return state ^ (state >>> 32);
+    }
+
     /** Columns without a value count nothing, so that new columns do not change the digest of old rows. */
     private static long ofFields(Record row, String passedOver) {
         long sum = 0;

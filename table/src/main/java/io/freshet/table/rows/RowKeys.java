@@ -215,7 +215,8 @@ public final class RowKeys {
         return textColumn == null || text(key).equals(row.getField(textColumn.name()));
     }
 
-    private static String text(List<Object> key) {
+    /** A text that differs for different keys. */
+    public static String text(List<Object> key) {
         return key.stream().map(KeyValues::text).collect(Collectors.joining(","));
     }
 

@@ -5,6 +5,8 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.common.runtime.Threads;
+import io.freshet.common.table.IndexAction;
+import io.freshet.common.table.IndexStatus;
 import io.freshet.common.table.TableHost;
 import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitListener;
@@ -120,6 +122,11 @@ final class ProcessWriter implements TableWriter {
     @Override
     public void maintain(TopicTable topic) {
         running().writer.maintain(topic);
+    }
+
+    @Override
+    public IndexStatus index(TopicTable topic, IndexAction action) {
+        return running().writer.index(topic, action);
     }
 
     private synchronized Child running() {

@@ -27,8 +27,15 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 
 /** A closer look at one table, from its metadata alone. Calls block; safe for use by many threads. */
-record TableLook(Warehouse warehouse) {
+final class TableLook {
     private static final int SHOWN = 50;
+
+    private final Warehouse warehouse;
+    private final ReaderSurvey readers = new ReaderSurvey();
+
+    TableLook(Warehouse warehouse) {
+        this.warehouse = warehouse;
+    }
 
     TableDetails details(TopicTable topic) {
         TableName name = TopicSettings.of(topic).table();
@@ -47,7 +54,8 @@ record TableLook(Warehouse warehouse) {
                         .map(snapshot -> number(snapshot, SnapshotSummary.TOTAL_RECORDS_PROP, 0))
                         .orElse(0L),
                 wrong,
-                wrong.isEmpty() ? "" : rewriteCommand(topic, rows));
+                wrong.isEmpty() ? "" : rewriteCommand(topic, rows),
+                table.map(found -> readers.of(found, topic.topic())).orElse(null));
     }
 
     /** See {@link SchemaTrial}. */

@@ -4,6 +4,8 @@ package io.freshet.table.service;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.common.runtime.Threads;
+import io.freshet.common.table.IndexAction;
+import io.freshet.common.table.IndexStatus;
 import io.freshet.common.table.TableDetails;
 import io.freshet.common.table.TableEngine;
 import io.freshet.common.table.TableHost;
@@ -53,6 +55,8 @@ final class TablePublishers implements TableService {
     private final TableQueries queries;
     private final TableLook look;
     private final RestCatalog rest;
+    private final IndexRequests indexRequests;
+    private final ExecutorService indexScans = Threads.pool("freshet-table-index", 1, 1);
     private final ExecutorService rounds = Threads.pool("freshet-table", ALL_THREADS, ALL_THREADS);
     private final ExecutorService questions = Threads.pool("freshet-table-catalog", QUESTION_THREADS, MAX_QUESTIONS);
     private final ExecutorService upkeeps = Threads.pool("freshet-table-upkeep", 1, MAX_TOPICS);
@@ -90,6 +94,7 @@ final class TablePublishers implements TableService {
         failing = new RoundQueue(rounds, 1, RETRY_THREADS, host.clock());
         isolated = new RoundQueue(rounds, 1, RETRY_THREADS, host.clock());
         look = new TableLook(warehouse);
+        indexRequests = new IndexRequests(this::onIndex, indexScans, host.clock());
         rest = new RestCatalog(warehouse, tables.clientDefaults());
         checks = host.scheduler().scheduleRepeatedly(CHECK_MS, this::check);
     }
@@ -220,6 +225,18 @@ final class TablePublishers implements TableService {
     }
 
     @Override
+    public synchronized IndexStatus index(TopicTable topic, IndexAction action) {
+        return followed.containsKey(topic.topic())
+                ? indexRequests.poll(topic, action)
+                : IndexStatus.unavailable("the table is moving to another broker; retry");
+    }
+
+    private IndexStatus onIndex(TopicTable topic, IndexAction action) {
+        useOwnLibraries();
+        return parts.writer().index(topic, action);
+    }
+
+    @Override
     public CompletableFuture<Reply> answer(Request request) {
         return ask(() -> rest.answer(request));
     }
@@ -251,6 +268,7 @@ final class TablePublishers implements TableService {
         Threads.stop(rounds, LAST_COMMITS);
         Threads.stop(reports, Duration.ZERO);
         Threads.stop(listings, Duration.ZERO);
+        Threads.stop(indexScans, Duration.ZERO);
         Threads.stop(questions, LAST_ANSWERS);
         Threads.stop(upkeeps, Duration.ZERO); // what it has not committed are files that nobody knows
         synchronized (this) {

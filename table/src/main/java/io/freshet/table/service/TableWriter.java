@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.service;
 
+import io.freshet.common.table.IndexAction;
+import io.freshet.common.table.IndexStatus;
 import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitListener;
 import java.util.Optional;
@@ -13,6 +15,11 @@ interface TableWriter extends AutoCloseable {
 
     /** Larger files, a shorter history, nothing left over. */
     void maintain(TopicTable topic);
+
+    /** Scans or discards this writer's key index of the table. */
+    default IndexStatus index(TopicTable topic, IndexAction action) {
+        return IndexStatus.unavailable("the writer keeps no key indexes");
+    }
 
     /** Why the writer does not work at all; empty if it does. Does not block. */
     default Optional<String> problem() {

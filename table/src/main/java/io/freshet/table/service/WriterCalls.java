@@ -4,6 +4,8 @@ package io.freshet.table.service;
 import io.freshet.common.registry.RegistryService;
 import io.freshet.common.table.CatalogStore;
 import io.freshet.common.table.ExternalCatalog;
+import io.freshet.common.table.IndexAction;
+import io.freshet.common.table.IndexStatus;
 import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitReport;
 import io.freshet.table.Stage;
@@ -31,6 +33,8 @@ public final class WriterCalls {
         void publish(TopicTable topic, long round);
 
         void maintain(TopicTable topic);
+
+        IndexStatus index(TopicTable topic, IndexAction action);
     }
 
     /** {@link TableHost} and {@link CommitListener}, as the server serves them. */

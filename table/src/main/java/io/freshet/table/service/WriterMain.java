@@ -7,6 +7,8 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.table.ExternalCatalog;
+import io.freshet.common.table.IndexAction;
+import io.freshet.common.table.IndexStatus;
 import io.freshet.common.table.TableHost;
 import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitListener;
@@ -97,6 +99,11 @@ public final class WriterMain implements WriterCalls.OfWriter {
         } finally {
             server.count(counters.increases());
         }
+    }
+
+    @Override
+    public IndexStatus index(TopicTable topic, IndexAction action) {
+        return requireNonNull(writer).index(topic, action);
     }
 
     @Override

@@ -40,6 +40,19 @@ const WrongColumns = ({ details }) => details.wrongColumns?.length > 0 && html`
   <p>The table keeps these types until you rewrite it:</p>
   <${Command} text=${`${details.rewriteCommand} --http ${location.host} --bootstrap-server ${server()}${visitor.isAsked ? " --command-config client.properties" : ""}`} />`;
 
+const ENGINES = [["tested", "Readable (tested)"], ["documented", "Readable (documented)"], ["unknown", "Depends on the version"], ["unable", "Not readable"]];
+
+const Readers = ({ readers }) => readers && html`
+  <h2>Query engines</h2>
+  <dl class="pairs">
+    <dt>Format version</dt><dd>${readers.formatVersion}</dd>
+    <dt>Contains</dt><dd>${readers.contains.join(" and ") || "no deletes"}</dd>
+    <dt>Writes</dt><dd>${readers.writes || "no deletes"}</dd>
+    ${ENGINES.filter(([level]) => readers[level].length > 0).map(([level, label]) => html`<dt>${label}</dt><dd>${readers[level].join(", ")}</dd>`)}
+  </dl>
+  ${readers.convertCommand && html`<p>More engines can read the table after you replace its equality deletes:</p>
+    <${Command} text=${`${readers.convertCommand} --http ${location.host}${visitor.isAsked ? " --command-config client.properties" : ""}`} />`}`;
+
 const enable = (topic) => `bin/kafka-configs.sh --bootstrap-server ${server()} --alter --topic ${shell(topic)} --add-config table.enable=true`;
 
 const Why = ({ row }) => row.reason && html`<p class="notice bad"><strong>${row.topic} is ${row.status}.</strong> ${row.reason}</p>`;
@@ -67,6 +80,7 @@ export function Table({ name }) {
     <dl class="pairs"><dt>Catalog identifier</dt><dd>${summary.table}</dd><dt>Location</dt><dd>${summary.location || "none yet"}</dd></dl>
     ${details.deadLetterCount > 0 && html`<p class="notice note">${plural(details.deadLetterCount, "record")} could not be written to the table. Rejected records are stored in ${details.deadLetters} with the reason.</p><${Command} text=${`SELECT * FROM freshet.${details.deadLetters} LIMIT 10`} />`}
     <${WrongColumns} details=${details} />
+    <${Readers} readers=${details.readers} />
     <h2>Snapshots</h2>
     ${details.snapshotCount === 0
       ? html`<p class="quiet">There are no snapshots yet. The first snapshot is created when the first records are published.</p>`

@@ -30,6 +30,11 @@ record CatalogRights(TableTopics topics, Access access) {
         return toChange(call -> call.writer().requireCluster(operation));
     }
 
+    /** A change that needs {@code operation} on the topic in the path variable {@code {topic}}. */
+    Permission onTopic(AclOperation operation) {
+        return toChange(call -> call.writer().require(operation, ResourceType.TOPIC, call.variable("topic")));
+    }
+
     /** A change to a table, which the table service authorizes with {@link #of}. */
     Permission toChangeTable() {
         return toChange(call -> {});

@@ -2,18 +2,24 @@
 package io.freshet.broker.table;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.freshet.common.table.TableReaders;
 import io.freshet.common.table.TableState;
 import io.freshet.common.table.TopicTable;
 import io.freshet.common.table.WrongColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An element of {@code /api/tables?with=columns}. The plain response cannot have more fields, because earlier releases of
  * {@code freshet table info} reject them.
  */
-record TableColumns(@JsonUnwrapped TableState state, List<WrongColumn> wrongColumns, String rewriteCommand) {
+record TableColumns(
+        @JsonUnwrapped TableState state,
+        List<WrongColumn> wrongColumns,
+        String rewriteCommand,
+        @Nullable TableReaders readers) {
     /** Reads one table at a time, so that many tables do not fill the service's queue. */
     static CompletableFuture<List<TableColumns>> of(
             List<TopicTable> tables, List<TableState> states, LazyTableService running) {
@@ -26,8 +32,9 @@ record TableColumns(@JsonUnwrapped TableState state, List<WrongColumn> wrongColu
                             TablePages.readable(state, () -> running.ask(service -> service.details(table))))
                     .handle((details, error) -> rows.add(
                             error == null
-                                    ? new TableColumns(state, details.wrongColumns(), details.rewriteCommand())
-                                    : new TableColumns(state, List.of(), "")));
+                                    ? new TableColumns(
+                                            state, details.wrongColumns(), details.rewriteCommand(), details.readers())
+                                    : new TableColumns(state, List.of(), "", null)));
         }
         return last.thenApply(done -> rows);
     }

@@ -79,8 +79,9 @@ public final class TablesFeature implements Feature {
     public void onServing() {
         new TablePages(topics, service, missing, this::lag)
                 .addTo(context.endpoints().http());
-        new CatalogPages(service, new CatalogRights(topics, catalogAccess(context.config())))
-                .addTo(context.endpoints().http());
+        CatalogRights rights = new CatalogRights(topics, catalogAccess(context.config()));
+        new CatalogPages(service, rights).addTo(context.endpoints().http());
+        new IndexRoutes(context, topics, service).add(rights);
         synchronized (this) {
             isServing = true;
             if (!assigned.isEmpty()) {

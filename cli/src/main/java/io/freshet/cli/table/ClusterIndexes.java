@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.cli.table;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.cli.http.HttpLogin;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.table.IndexStatus;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * The key indexes of a cluster's tables, through the HTTP listener of any broker. Calls block until there is a result, and report a failed
+ * request as an unavailable index.
+ *
+ * @param progress is notified when a call takes long
+ */
+public record ClusterIndexes(String address, HttpLogin login, Consumer<String> progress) {
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final long POLL_MS = 200;
+    private static final int POLLS_PER_NOTICE = 100;
+
+    /** Has the topic's publisher summarize its index. */
+    public IndexStatus scan(String topic) {
+        return await("GET", topic);
+    }
+
+    /** Has the topic's publisher delete its index. */
+    public IndexStatus discard(String topic) {
+        return await("DELETE", topic);
+    }
+
+    private IndexStatus await(String method, String topic) {
+        HttpClient client = login.client(TIMEOUT);
+        try {
+            IndexStatus status = send(client, method, topic);
+            for (int polls = 1; status.state() == IndexStatus.State.pending; polls++) {
+                if (polls % POLLS_PER_NOTICE == 0) {
+                    progress.accept("Waiting for the broker that has the key index of " + topic);
+                }
+                Thread.sleep(POLL_MS);
+                status = send(client, method, topic);
+            }
+            return status;
+        } catch (IOException | IllegalArgumentException e) {
+            return IndexStatus.unavailable("no valid response from " + address + " (" + e + "); check --http");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while waiting for " + address, e);
+        }
+    }
+
+    private IndexStatus send(HttpClient client, String method, String topic) throws IOException, InterruptedException {
+        String path = "/api/tables/" + URLEncoder.encode(topic, StandardCharsets.UTF_8) + "/index";
+        HttpResponse<String> response = client.send(
+                login.request(address, path)
+                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .timeout(TIMEOUT)
+                        .build(),
+                HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+        int code = response.statusCode();
+        return code == HttpURLConnection.HTTP_OK || code == HttpURLConnection.HTTP_ACCEPTED
+                ? JSON.readValue(response.body(), IndexStatus.class)
+                : IndexStatus.unavailable(address + " returned HTTP " + code + ": "
+                        + response.body().strip());
+    }
+}
