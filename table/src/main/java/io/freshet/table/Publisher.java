@@ -29,6 +29,7 @@ import io.freshet.table.split.Writers;
 import io.freshet.table.topic.TopicLog;
 import io.freshet.table.topic.TopicLog.OffsetRange;
 import io.freshet.table.topic.TopicLog.TopicIdentity;
+import io.freshet.table.upkeep.SmallDeletes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -257,6 +258,7 @@ public final class Publisher {
         if (files > 0) {
             listener.added(files, written.oldestTimestampMs());
         }
+        new SmallDeletes(table, randomness).committed();
         history.committed();
     }
 

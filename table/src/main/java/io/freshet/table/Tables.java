@@ -12,6 +12,7 @@ import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.commit.CommitStream;
 import io.freshet.table.commit.Rewrites;
 import io.freshet.table.formats.Decoders;
+import io.freshet.table.index.DeleteMode;
 import io.freshet.table.index.KeyIndexes;
 import io.freshet.table.letters.LetterLayout;
 import io.freshet.table.letters.LetterTable;
@@ -26,6 +27,7 @@ import io.freshet.table.split.WriteTask;
 import io.freshet.table.split.Writers;
 import io.freshet.table.topic.ConsumerLog;
 import io.freshet.table.topic.TopicLog;
+import io.freshet.table.upkeep.DeleteConversion;
 import io.freshet.table.upkeep.Upkeep;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -236,6 +238,11 @@ public final class Tables {
             done.put(found.name(), upkeep.run(found, kept));
         });
         return done;
+    }
+
+    /** Changes how an upsert table removes replaced rows; see {@link DeleteConversion}. */
+    public static DeleteConversion.Done convert(Warehouse warehouse, TableName name, DeleteMode wanted) {
+        return Warehouse.changing(() -> new DeleteConversion(warehouse.open(name), Randomness.secure()).run(wanted));
     }
 
     /** The snapshots that a table can go back to, the newest first. */

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
@@ -275,7 +276,10 @@ class UpsertChangesTest {
         table.manageSnapshots().rollbackTo(withDeletes.snapshotId()).commit();
 
         assertThat(new Rearranging(table)
-                        .commitAfter(compacted, () -> table.newRewrite().deleteFile(deletes)))
+                        .commitOnLatest(
+                                compacted,
+                                (transaction, latest) ->
+                                        Optional.of(transaction.newRewrite().deleteFile(deletes))))
                 .isFalse();
     }
 

@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
             VerifyCommand.class,
             ReindexCommand.class,
             MaintainCommand.class,
+            ConvertCommand.class,
             RollbackCommand.class,
             PauseCommand.class,
             ResumeCommand.class,

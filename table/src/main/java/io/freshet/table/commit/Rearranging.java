@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.commit;
 
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.StreamSupport;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotAncestryValidator;
 import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.Transaction;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.util.SnapshotUtil;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class Rearranging {
     private static final Logger LOG = LoggerFactory.getLogger(Rearranging.class);
     private static final int ATTEMPTS = 20;
+    private static final int LOSSES_BEFORE_ASKING = 2;
 
     private final Table table;
 
@@ -28,30 +30,90 @@ public final class Rearranging {
         this.table = table;
     }
 
+    /** A change that is valid only directly after one snapshot. */
+    public interface Change {
+        /** Adds it to {@code transaction}, except for the snapshot, which is returned uncommitted; empty to abandon it. */
+        Optional<? extends SnapshotUpdate<?>> after(Transaction transaction, Snapshot latest);
+    }
+
     /**
-     * @param change makes the change anew for each attempt
+     * Commits a change that is created again for the latest snapshot until no other commit comes in between. If it keeps losing, it asks
+     * publishers for the {@link RightOfWay}. Each attempt's snapshot descends from that of the previous one, and from {@code readAt}.
+     *
+     * @return false after a rollback, or if others have changed the same files
+     */
+    public boolean commitOnLatest(long readAt, Change change) {
+        RightOfWay publishers = new RightOfWay(table);
+        boolean hasAsked = false;
+        long ancestor = readAt;
+        try {
+            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+                table.refresh();
+                if (attempt >= LOSSES_BEFORE_ASKING && !publishers.isAsked()) {
+                    hasAsked = true;
+                    publishers.ask();
+                }
+                Transaction transaction = table.newTransaction();
+                Snapshot latest = transaction.table().currentSnapshot();
+                if (latest == null || !SnapshotUtil.isAncestorOf(transaction.table(), latest.snapshotId(), ancestor)) {
+                    return false;
+                }
+                ancestor = latest.snapshotId();
+                Optional<? extends SnapshotUpdate<?>> update = change.after(transaction, latest);
+                if (update.isEmpty()) {
+                    return false;
+                }
+                Optional<Boolean> outcome = commitAfter(latest, transaction, update.get());
+                if (outcome.isPresent()) {
+                    return outcome.get();
+                }
+            }
+            LOG.info("Postponing the rewrite of {} after {} conflicts with other commits", table.name(), ATTEMPTS);
+            return false;
+        } finally {
+            if (hasAsked) {
+                publishers.end();
+            }
+        }
+    }
+
+    /** Whether the table has the change; empty if another commit was faster. */
+    private Optional<Boolean> commitAfter(Snapshot parent, Transaction transaction, SnapshotUpdate<?> update) {
+        StreamHead.newest(SnapshotUtil.currentAncestors(transaction.table()))
+                .ifPresent(head -> head.summary().forEach(update::set));
+        update.validateWith(ancestors -> {
+            Iterator<Snapshot> newest = ancestors.iterator();
+            return newest.hasNext() && newest.next().snapshotId() == parent.snapshotId();
+        });
+        Snapshot staged = null;
+        try {
+            update.commit();
+            staged = transaction.table().currentSnapshot();
+            transaction.commitTransaction();
+            return Optional.of(true);
+        } catch (ValidationException | CommitFailedException e) {
+            if (staged == null) {
+                LOG.info("Postponing the rewrite of {}: {}", table.name(), e.getMessage());
+                return Optional.of(false);
+            }
+            // A request that was sent twice conflicts with itself.
+            table.refresh();
+            return table.snapshot(staged.snapshotId()) == null ? Optional.empty() : Optional.of(true);
+        }
+    }
+
+    /**
+     * @param change creates the change again for each attempt
      * @return whether the table took it; if not, others have changed the same files
      */
     public boolean commit(Supplier<? extends SnapshotUpdate<?>> change) {
-        return commit(change, ancestors -> true);
-    }
-
-    /** The same for a change that is valid only after the snapshot {@code readAt}, which a rollback may have undone. */
-    public boolean commitAfter(long readAt, Supplier<? extends SnapshotUpdate<?>> change) {
-        return commit(
-                change,
-                ancestors -> StreamSupport.stream(ancestors.spliterator(), false)
-                        .anyMatch(one -> one.snapshotId() == readAt));
-    }
-
-    private boolean commit(Supplier<? extends SnapshotUpdate<?>> change, SnapshotAncestryValidator isValid) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             table.refresh();
             Optional<StreamHead> head = StreamHead.newest(SnapshotUtil.currentAncestors(table));
             SameHead guard = new SameHead(head.map(StreamHead::commitId).orElse(""));
             SnapshotUpdate<?> update = change.get();
             head.ifPresent(known -> known.summary().forEach(update::set));
-            update.validateWith(ancestors -> guard.validate(ancestors) && isValid.validate(ancestors));
+            update.validateWith(guard);
             try {
                 update.commit();
                 return true;

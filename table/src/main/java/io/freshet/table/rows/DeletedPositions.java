@@ -1,121 +1,86 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.rows;
 
-import static java.util.Objects.requireNonNull;
-
+import io.freshet.common.runtime.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Set;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileContent;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.data.BaseDeleteLoader;
-import org.apache.iceberg.data.Record;
-import org.apache.iceberg.formats.FormatModelRegistry;
-import org.apache.iceberg.formats.ReadBuilder;
-import org.apache.iceberg.io.CloseableIterable;
-import org.apache.iceberg.io.DeleteSchemaUtil;
-import org.apache.iceberg.types.Comparators;
-import org.apache.iceberg.util.ContentFileUtil;
+import org.apache.iceberg.util.DeleteFileSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads position delete files and deletion vectors. A position delete file may cover all data files of a partition; it is read once for
- * all of them, whereas Iceberg's reader opens it for each.
+ * Finds the rows that position delete files and deletion vectors hide. A position delete file may cover all data files of a partition; it is
+ * read once for all of them, whereas Iceberg's reader opens it for each.
  */
 public final class DeletedPositions {
-    private final Table table;
-    private final Map<FileScanTask, BitSet> deleted = new IdentityHashMap<>();
+    private final Map<String, DataFile> files = new HashMap<>();
+    private final Map<String, BitSet> deleted = new HashMap<>();
+    private final Turns turns = new Turns();
 
-    /** The tasks that have position delete files, by the locations of their data files. */
-    private final Map<String, FileScanTask> byLocation = new HashMap<>();
+    // Entries are sorted by data file, so the last lookup usually serves the next entry.
+    private @Nullable DeleteFile lastDeletes;
+    private String lastLocation = "";
+    private long lastRowCount;
 
-    private DeletedPositions(Table table) {
-        this.table = table;
-    }
+    private DeletedPositions() {}
 
     /** For each task, the rows that are deleted by position. Equality deletes are ignored. */
     public static Map<FileScanTask, BitSet> of(Table table, Collection<FileScanTask> tasks) {
-        return of(table, tasks, file -> true);
+        Set<DeleteFile> deletes = DeleteFileSet.create();
+        tasks.forEach(task -> deletes.addAll(task.deletes()));
+        Map<String, BitSet> byLocation =
+                of(table, tasks.stream().map(FileScanTask::file).toList(), deletes);
+        Map<FileScanTask, BitSet> byTask = new IdentityHashMap<>();
+        tasks.forEach(
+                task -> byTask.put(task, byLocation.getOrDefault(task.file().location(), new BitSet())));
+        return byTask;
     }
 
-    /** The same from the delete files that {@code isRead}. */
-    public static Map<FileScanTask, BitSet> of(
-            Table table, Collection<FileScanTask> tasks, Predicate<DeleteFile> isRead) {
-        DeletedPositions positions = new DeletedPositions(table);
+    /** The same for committed data files, by the location of the data file. A data file without deleted rows has no entry. */
+    public static Map<String, BitSet> of(Table table, Collection<DataFile> data, Collection<DeleteFile> deletes) {
+        DeletedPositions positions = new DeletedPositions();
+        data.forEach(file -> positions.files.put(file.location(), file));
         try {
-            positions.find(tasks, isRead);
+            StoredPositions.read(
+                    table.io(),
+                    deletes.stream()
+                            .filter(file -> file.content() == FileContent.POSITION_DELETES)
+                            .toList(),
+                    positions::mark);
         } catch (IOException | UncheckedIOException e) {
             throw FileRows.unreadable(table, e);
         }
         return positions.deleted;
     }
 
-    private void find(Collection<FileScanTask> tasks, Predicate<DeleteFile> isRead) throws IOException {
-        Map<String, DeleteFile> files = new HashMap<>();
-        for (FileScanTask task : tasks) {
-            deleted.put(task, new BitSet());
-            for (DeleteFile file : task.deletes()) {
-                if (file.content() != FileContent.POSITION_DELETES || !isRead.test(file)) {
-                    continue;
-                }
-                if (ContentFileUtil.isDV(file)) {
-                    new BaseDeleteLoader(table.io()::newInputFile)
-                            .loadPositionDeletes(List.of(file), task.file().location())
-                            .forEach(position -> mark(task, position));
-                } else {
-                    files.putIfAbsent(file.location(), file);
-                    byLocation.putIfAbsent(task.file().location(), task);
-                }
-            }
+    @SuppressWarnings("ReferenceEquality")
+    private void mark(DeleteFile deletes, String location, long position) {
+        if (deletes != lastDeletes || !location.equals(lastLocation)) {
+            lastDeletes = deletes;
+            lastLocation = location;
+            DataFile data = files.get(location);
+            lastRowCount = data != null && applies(deletes, data) ? data.recordCount() : 0;
         }
-        for (DeleteFile file : files.values()) {
-            read(file);
+        if (position >= 0 && position < lastRowCount) {
+            deleted.computeIfAbsent(lastLocation, any -> new BitSet()).set(Math.toIntExact(position));
         }
+        turns.step();
     }
 
-    private void read(DeleteFile file) throws IOException {
-        ReadBuilder<Record, ?> reader = FormatModelRegistry.readBuilder(
-                file.format(), Record.class, table.io().newInputFile(file));
-        try (CloseableIterable<Record> rows = reader.project(DeleteSchemaUtil.pathPosSchema())
-                .reuseContainers()
-                .build()) {
-            String location = "";
-            FileScanTask task = null;
-            for (Record row : rows) {
-                String next = row.get(0).toString();
-                if (!next.equals(location)) {
-                    location = next;
-                    FileScanTask named = byLocation.get(location);
-                    task = named != null && applies(file, named.file()) ? named : null;
-                }
-                if (task != null) {
-                    mark(task, (long) row.get(1));
-                }
-            }
-        }
-    }
-
-    /** The scope of a position delete file in Iceberg's specification. Other engines ignore entries outside of it. */
-    private boolean applies(DeleteFile deletes, DataFile data) {
-        return deletes.dataSequenceNumber() >= data.dataSequenceNumber()
-                && deletes.specId() == data.specId()
-                && Comparators.forType(requireNonNull(table.specs().get(data.specId()))
-                                        .partitionType())
-                                .compare(deletes.partition(), data.partition())
-                        == 0;
-    }
-
-    private void mark(FileScanTask task, long position) {
-        if (position >= 0 && position < task.file().recordCount()) {
-            requireNonNull(deleted.get(task)).set(Math.toIntExact(position));
-        }
+    /** The scope of position deletes in Iceberg's specification. Other engines ignore entries outside of it. */
+    private static boolean applies(DeleteFile deletes, DataFile data) {
+        Long committedAt = deletes.dataSequenceNumber();
+        return (committedAt == null || committedAt >= data.dataSequenceNumber())
+                && FilePartition.idOf(deletes).equals(FilePartition.idOf(data));
     }
 }

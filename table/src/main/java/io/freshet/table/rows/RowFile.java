@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.iceberg.DataFile;
@@ -46,6 +48,7 @@ public final class RowFile {
     private final Turns turns = new Turns();
     private final OutputFile output;
     private final DataWriter<Record> writer;
+    private Consumer<Record> observer = row -> {};
 
     private RowFile(Table table, OutputFile output, DataWriter<Record> writer) {
         this.table = table;
@@ -134,9 +137,16 @@ public final class RowFile {
         return RowDigest.of(row, false);
     }
 
+    /** @param observers returns, for the file's location, who receives each row that is written */
+    RowFile observedBy(Function<String, Consumer<Record>> observers) {
+        observer = observers.apply(output.location());
+        return this;
+    }
+
     void write(Record row) {
         try {
             writer.write(row);
+            observer.accept(row);
             turns.step();
         } catch (UncheckedIOException | AlreadyExistsException e) {
             throw unwritable(output, e);

@@ -9,9 +9,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.PartitionKey;
+import org.apache.iceberg.Schema;
 import org.apache.iceberg.StructLike;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.InternalRecordWrapper;
@@ -44,6 +47,8 @@ public final class RowFiles {
     private int fileCount;
     private @Nullable Partitioner partitioner;
     private @Nullable Target target;
+    private @Nullable Schema fileColumns;
+    private Function<String, Consumer<Record>> observers = location -> row -> {};
 
     /** @param commitId is in the names of the files, and no other commit may use it */
     public RowFiles(String commitId) {
@@ -90,6 +95,17 @@ public final class RowFiles {
             boolean isDirect,
             boolean hasFields,
             Set<String> plainColumns) {}
+
+    /**
+     * For a rewrite, whose rows all have one shape.
+     *
+     * @param columns of the files. They correspond by position to the first columns of the rows
+     * @param observers returns, for the location of each new file, who receives its rows in the order of their positions
+     */
+    public void writeAs(Schema columns, Function<String, Consumer<Record>> observers) {
+        fileColumns = columns;
+        this.observers = observers;
+    }
 
     /** Announces rows that are about to be added. The first ones of a shape decide how its columns are encoded. */
     public void expect(Table table, FileShape shape, Supplier<List<Record>> sample) {
@@ -202,8 +218,11 @@ public final class RowFiles {
                             + " files. Process a smaller range, use fewer table partitions, or increase the heap");
         }
         RowFile.Content content = new RowFile.Content(
-                shape.schema(), shape.spec(), shape.spec().isUnpartitioned() ? null : partition, current.plainColumns);
-        return RowFile.create(current.table, content, commitId, fileCount++);
+                fileColumns == null ? shape.schema() : fileColumns,
+                shape.spec(),
+                shape.spec().isUnpartitioned() ? null : partition,
+                current.plainColumns);
+        return RowFile.create(current.table, content, commitId, fileCount++).observedBy(observers);
     }
 
     private void keep(DataFile file) {
