@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table;
 
+import io.freshet.table.index.IndexProgress;
 import java.util.OptionalLong;
 
 /** Hears what becomes of a publisher's commits, in the publisher's thread. */
@@ -20,6 +21,9 @@ public interface CommitListener {
     default void conflicted() {}
 
     default void entered(Stage stage) {}
+
+    /** Comes during a long update of the key index, and at the end of each update. */
+    default void indexing(IndexProgress progress) {}
 
     /** Whether the caller reports failures and runs the publisher again. The publisher then does not wait long for a schema registry. */
     default boolean handlesFailures() {

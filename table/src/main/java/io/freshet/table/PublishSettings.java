@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.common.registry.RegistryTransport;
 import io.freshet.table.catalog.NewTable;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.formats.TypeMapping;
+import io.freshet.table.index.DeleteMode;
 import io.freshet.table.rows.ColumnFormat;
 import io.freshet.table.rows.KeyColumns;
 import io.freshet.table.rows.RowLayout;
@@ -64,9 +67,31 @@ public record PublishSettings(
         Map<String, String> properties = new HashMap<>(RowLayout.properties(key, value));
         properties.putAll(newMapping.properties());
         properties.putAll(keyColumns(value).properties());
+        if (newDeletes() == DeleteMode.positions) {
+            properties.put(DeleteMode.PROPERTY, DeleteMode.positions.name());
+        }
         properties.putAll(envelopeProperty());
         properties.put(TableProperties.FORMAT_VERSION, Integer.toString(rows.formatVersion()));
         return new NewTable(RowLayout.schema(key, value), properties);
+    }
+
+    /** New tables get the first type mapping while the cluster has brokers of an earlier release, which write only equality deletes. */
+    private DeleteMode newDeletes() {
+        boolean hasPositions = rows.mode() == TableMode.upsert && newMapping != TypeMapping.V1;
+        return rows.deletes().orElse(hasPositions ? DeleteMode.positions : DeleteMode.keys);
+    }
+
+    /** INVALID if the settings ask for other deletes than the table has. */
+    void requireDeletesOf(Table existing) {
+        DeleteMode found = DeleteMode.of(existing);
+        DeleteMode wanted = rows.deletes().orElse(found);
+        if (wanted != found) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    RowSettings.DELETES + " is " + wanted + ", but the table " + table + " deletes rows by " + found
+                            + ". Run freshet table convert --topic " + topic + " --deletes " + wanted
+                            + ", or remove the setting");
+        }
     }
 
     /** What {@link #of(Table)} reads. */

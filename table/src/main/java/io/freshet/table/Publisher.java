@@ -108,6 +108,7 @@ public final class Publisher {
                     .commit();
         }
         requireKeyColumns();
+        settings.requireDeletesOf(table);
         TablePosition position = stream.resume();
         long epoch = Math.max(position.head().map(StreamHead::epoch).orElse(0L), deadLetters.epoch()) + 1;
         Map<Integer, OffsetRange> targets = settings.untilCaughtUp() ? log.ranges() : Map.of();
@@ -131,6 +132,9 @@ public final class Publisher {
                 }
                 Map<Integer, OffsetRange> ranges = log.ranges();
                 Map<Integer, PartitionProgress> from = start.seek(position, ranges);
+                if (hasBacklog(from, ranges) && !parts.indexes().update(table, isStopped, listener::indexing)) {
+                    return;
+                }
                 long beganNanos = clock.nanoTime();
                 listener.entered(Stage.READING);
                 boolean maySplit = !screening.isOn() && !isStopped.getAsBoolean() && !isCaughtUp(targets);
@@ -186,6 +190,14 @@ public final class Publisher {
         }
     }
 
+    /** An idle table needs no key index. */
+    private static boolean hasBacklog(Map<Integer, PartitionProgress> from, Map<Integer, OffsetRange> ranges) {
+        return from.entrySet().stream().anyMatch(partition -> {
+            OffsetRange range = ranges.get(partition.getKey());
+            return range != null && range.end() > partition.getValue().next();
+        });
+    }
+
     private SoloRound soloRound(Decoders decoders, Map<Integer, PartitionProgress> from) {
         Round round = new Round(
                 table,
@@ -222,7 +234,7 @@ public final class Publisher {
         listener.entered(Stage.COMMITTING);
         Optional<TablePosition> after;
         try {
-            after = parts.indexes().commit(table, position, head, written.change());
+            after = parts.indexes().commit(table, position, head, written.change(), listener::indexing);
         } catch (FreshetException e) {
             if (e.kind() == ErrorKind.FENCED || e.kind() == ErrorKind.MISSING) {
                 discardRejected(written);

@@ -97,6 +97,14 @@ public final class TableKeys {
                     LOW,
                     "The columns that identify a row in upsert mode. If empty, the record key is used.")
             .define(
+                    "table.deletes",
+                    STRING,
+                    "",
+                    LOW,
+                    "How an upsert table removes replaced rows: positions (position deletes, or deletion vectors in"
+                            + " format version 3) or keys (equality deletes). If empty, a new table uses positions"
+                            + " and an existing table is unchanged.")
+            .define(
                     "table.envelope",
                     STRING,
                     "none",

@@ -97,6 +97,15 @@ final class RowOptions {
     }
 
     @Option(
+            names = "--deletes",
+            paramLabel = "KIND",
+            description = "How an upsert table removes replaced rows: positions (position deletes, or deletion vectors"
+                    + " in format version 3) or keys (equality deletes). Default: positions for a new table.")
+    void deletes(String text) {
+        settings.put(RowSettings.DELETES, text);
+    }
+
+    @Option(
             names = "--format-version",
             paramLabel = "N",
             description = "The Iceberg format version, 2 or 3. Specifying 3 upgrades a version 2 table (default: 2).")

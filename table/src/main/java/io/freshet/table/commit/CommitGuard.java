@@ -23,7 +23,9 @@ final class CommitGuard implements SnapshotAncestryValidator {
         /** An earlier attempt came through, although its answer was another one. */
         LANDED,
         /** Somebody has ended the work that it belongs to. */
-        DROPPED
+        DROPPED,
+        /** The offsets are as expected, but something else that the change depends on is not. */
+        STALE
     }
 
     private final TablePosition from;
@@ -31,6 +33,7 @@ final class CommitGuard implements SnapshotAncestryValidator {
     private @Nullable Refusal refusal;
     private String reason = "";
     private BooleanSupplier isClaimHeld = () -> true;
+    private BooleanSupplier isChangeValid = () -> true;
 
     CommitGuard(TablePosition from, StreamHead to) {
         this.from = from;
@@ -42,8 +45,19 @@ final class CommitGuard implements SnapshotAncestryValidator {
         isClaimHeld = isHeld;
     }
 
+    /** Checked last at each attempt. */
+    void requireValid(BooleanSupplier isValid) {
+        isChangeValid = isValid;
+    }
+
     @Override
     public boolean validate(Iterable<Snapshot> ancestors) {
+        return follows(ancestors)
+                && (isChangeValid.getAsBoolean()
+                        || refuse(Refusal.STALE, "the table has changed since the commit was prepared"));
+    }
+
+    private boolean follows(Iterable<Snapshot> ancestors) {
         refusal = null;
         Optional<StreamHead> found = StreamHead.newest(ancestors);
         if (isIn(ancestors)) {

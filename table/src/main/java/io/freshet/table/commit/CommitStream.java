@@ -7,6 +7,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.HasTableOperations;
@@ -154,35 +156,80 @@ public final class CommitStream {
 
     /** The same with a change of any kind. */
     public Optional<TablePosition> commit(TablePosition from, StreamHead to, TableChange change) {
+        return commit(from, to, new Prepared(change, now -> true)).after();
+    }
+
+    /**
+     * A change that depends on more than the table's offsets.
+     *
+     * @param isValid tests the state of the table that the commit would follow, atomically with the commit
+     */
+    public record Prepared(TableChange change, Predicate<Table> isValid) {}
+
+    /**
+     * @param after empty if the commit was rejected
+     * @param isStale whether the change was no longer valid, so that it may succeed if it is prepared again
+     */
+    public record Attempt(Optional<TablePosition> after, boolean isStale) {
+        private static final Attempt MOVED = new Attempt(Optional.empty(), false);
+        private static final Attempt STALE = new Attempt(Optional.empty(), true);
+    }
+
+    /** Commits a change that {@code prepare} creates for the refreshed table. It is not called if the table has left {@code from}. */
+    public Attempt attempt(TablePosition from, StreamHead to, Supplier<Prepared> prepare) {
+        refresh();
+        CommitGuard guard = new CommitGuard(from, to);
+        if (!guard.validate(SnapshotUtil.currentAncestors(table))) {
+            return rejected(guard, to, new ValidationException("%s", guard.errorMessage()), metadata(), now -> true);
+        }
+        MetadataSize.requireRoomFor(table, to);
+        return commit(from, to, prepare.get());
+    }
+
+    private Attempt commit(TablePosition from, StreamHead to, Prepared prepared) {
         MetadataSize.requireRoomFor(table, to);
         TableMetadata before = metadata();
         CommitGuard guard = new CommitGuard(from, to);
         try {
-            return Optional.of(new TablePosition(Optional.of(to), commit(guard, to, change)));
+            return landed(to, commit(guard, to, prepared));
         } catch (ValidationException e) {
-            if (guard.refusal() == null || guard.refusal() == CommitGuard.Refusal.LANDED) {
-                return Optional.of(resolve(to, e, before));
-            }
-            if (guard.refusal() == CommitGuard.Refusal.FENCED) {
-                throw new FreshetException(
-                        ErrorKind.FENCED,
-                        "Another publisher has taken over the table " + table.name() + " (" + guard.errorMessage()
-                                + ", this publisher has epoch " + to.epoch()
-                                + "). No data was lost; run only one publisher per table",
-                        e);
-            }
-            if (guard.refusal() == CommitGuard.Refusal.DROPPED) {
-                throw new FreshetException(ErrorKind.INVALID, guard.errorMessage(), e);
-            }
-            LOG.info("The table {} was modified concurrently: {}", table.name(), guard.errorMessage());
-            return Optional.empty();
+            return rejected(guard, to, e, before, prepared.isValid);
         } catch (RuntimeException e) {
-            return Optional.of(resolve(to, e, before));
+            return resolve(to, e, before, prepared.isValid);
         }
     }
 
-    private long commit(CommitGuard guard, StreamHead to, TableChange change) {
+    private static Attempt landed(StreamHead to, long snapshotId) {
+        return new Attempt(Optional.of(new TablePosition(Optional.of(to), snapshotId)), false);
+    }
+
+    private Attempt rejected(
+            CommitGuard guard, StreamHead to, ValidationException e, TableMetadata before, Predicate<Table> isValid) {
+        if (guard.refusal() == null || guard.refusal() == CommitGuard.Refusal.LANDED) {
+            return resolve(to, e, before, isValid);
+        }
+        if (guard.refusal() == CommitGuard.Refusal.FENCED) {
+            throw new FreshetException(
+                    ErrorKind.FENCED,
+                    "Another publisher has taken over the table " + table.name() + " (" + guard.errorMessage()
+                            + ", this publisher has epoch " + to.epoch()
+                            + "). No data was lost; run only one publisher per table",
+                    e);
+        }
+        if (guard.refusal() == CommitGuard.Refusal.DROPPED) {
+            throw new FreshetException(ErrorKind.INVALID, guard.errorMessage(), e);
+        }
+        if (guard.refusal() == CommitGuard.Refusal.STALE) {
+            return Attempt.STALE;
+        }
+        LOG.info("The table {} was modified concurrently: {}", table.name(), guard.errorMessage());
+        return Attempt.MOVED;
+    }
+
+    private long commit(CommitGuard guard, StreamHead to, Prepared prepared) {
+        TableChange change = prepared.change;
         Transaction transaction = table.newTransaction();
+        guard.requireValid(() -> prepared.isValid.test(transaction.table()));
         SnapshotUpdate<?> snapshot = change.applyTo(transaction);
         Optional<Claim> claim = change.correction().flatMap(Correction::claim);
         claim.ifPresent(held -> guard.requireAlso(() -> held.isHeld(transaction.table())));
@@ -209,7 +256,7 @@ public final class CommitStream {
     }
 
     /** An error does not say whether the commit is in the table. Reading does. */
-    private TablePosition resolve(StreamHead to, RuntimeException error, TableMetadata before) {
+    private Attempt resolve(StreamHead to, RuntimeException error, TableMetadata before, Predicate<Table> isValid) {
         try {
             table.refresh();
         } catch (NoSuchTableException e) {
@@ -230,8 +277,13 @@ public final class CommitStream {
                         to.commitId(),
                         table.name(),
                         error.toString());
-                return new TablePosition(Optional.of(to), snapshot.snapshotId());
+                return landed(to, snapshot.snapshotId());
             }
+        }
+        // Iceberg's own validations run before the guard.
+        if ((error instanceof ValidationException || error instanceof IllegalArgumentException)
+                && !isValid.test(table)) {
+            return Attempt.STALE;
         }
         if (isRejection(error) && metadata().lastSequenceNumber() == before.lastSequenceNumber()) {
             throw new FreshetException(

@@ -23,6 +23,7 @@ import org.apache.iceberg.expressions.Expressions;
  * @param deletes files with keys of earlier rows that go
  * @param removed files whose rows go; without a correction none are added then
  * @param correction present if it is about offsets that were published before
+ * @param basis present if {@code deletes} are position deletes or deletion vectors
  */
 public record TableChange(
         Optional<SchemaChange> columns,
@@ -30,7 +31,8 @@ public record TableChange(
         List<DeleteFile> deletes,
         List<DataFile> removed,
         Optional<Correction> correction,
-        UpsertEffects effects) {
+        UpsertEffects effects,
+        Optional<PositionBasis> basis) {
     public TableChange {
         deletes = List.copyOf(deletes);
         added = List.copyOf(added);
@@ -48,11 +50,26 @@ public record TableChange(
             List<DeleteFile> deletes,
             List<DataFile> removed,
             Optional<Correction> correction) {
-        this(columns, added, deletes, removed, correction, UpsertEffects.NONE);
+        this(columns, added, deletes, removed, correction, UpsertEffects.NONE, Optional.empty());
     }
 
     public TableChange with(UpsertEffects upsertEffects) {
-        return new TableChange(columns, added, deletes, removed, correction, upsertEffects);
+        return new TableChange(columns, added, deletes, removed, correction, upsertEffects, basis);
+    }
+
+    /** The same change with other deletes. */
+    public TableChange withPositions(List<DeleteFile> positions, PositionBasis positionBasis) {
+        return new TableChange(columns, added, positions, removed, correction, effects, Optional.of(positionBasis));
+    }
+
+    public TableChange withoutDeletes() {
+        return new TableChange(columns, added, List.of(), removed, correction, effects, Optional.empty());
+    }
+
+    /** Whether it removes all earlier data files and delete files. */
+    public boolean removesAll() {
+        return effects.isTruncating()
+                || correction.filter(Correction::replacesAll).isPresent();
     }
 
     /** Files that replace others, among offsets that were published before. */
@@ -89,7 +106,7 @@ public record TableChange(
     }
 
     private SnapshotUpdate<?> snapshot(Transaction transaction) {
-        if (effects.isTruncating() || correction.filter(Correction::replacesAll).isPresent()) {
+        if (removesAll()) {
             OverwriteFiles all = transaction.newOverwrite().overwriteByRowFilter(Expressions.alwaysTrue());
             added.forEach(all::addFile);
             return all;
@@ -111,6 +128,10 @@ public record TableChange(
             RowDelta delta = transaction.newRowDelta();
             added.forEach(delta::addRows);
             deletes.forEach(delta::addDeletes);
+            basis.ifPresent(known -> {
+                delta.validateFromSnapshot(known.snapshotId()).validateDeletedFiles();
+                known.superseded().forEach(delta::removeDeletes);
+            });
             return delta;
         }
         AppendFiles append = transaction.newAppend();

@@ -86,7 +86,7 @@ public final class RowKeys {
     }
 
     /** Empty unless only structs enclose the column. */
-    private static List<NestedField> pathTo(StructType struct, int id) {
+    static List<NestedField> pathTo(StructType struct, int id) {
         for (NestedField field : struct.fields()) {
             if (field.fieldId() == id) {
                 return List.of(field);
@@ -225,7 +225,7 @@ public final class RowKeys {
         return TypeUtil.select(schema, ids());
     }
 
-    private Set<Integer> ids() {
+    Set<Integer> ids() {
         return paths.stream()
                 .map(path -> path.get(path.size() - 1).fieldId())
                 .collect(Collectors.toCollection(LinkedHashSet::new));

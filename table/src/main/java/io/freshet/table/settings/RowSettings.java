@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.registry.RegistryTransport;
 import io.freshet.table.columns.DeclaredTypes;
+import io.freshet.table.index.DeleteMode;
 import io.freshet.table.rows.ColumnFormat;
 import java.time.Duration;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import java.util.function.Function;
  *
  * @param keyFormat empty: as the table has it, {@link #newKeyFormat} if it is new; likewise {@code valueFormat}
  * @param keyColumns that tell rows apart in mode upsert; empty: the record's key does
+ * @param deletes of an upsert table; empty: as the table has them
  * @param columnTypes empty: as the table has them
  * @param lag new records are to be seen after at most this time
  */
@@ -27,6 +29,7 @@ public record RowSettings(
         Optional<ColumnFormat> valueFormat,
         TableMode mode,
         List<String> keyColumns,
+        Optional<DeleteMode> deletes,
         Envelope envelope,
         List<PartitionField> partitionBy,
         List<SortField> sortBy,
@@ -39,6 +42,7 @@ public record RowSettings(
     public static final String VALUE_FORMAT = "table.value.format";
     public static final String MODE = "table.mode";
     public static final String KEY_COLUMNS = "table.key.columns";
+    public static final String DELETES = "table.deletes";
     public static final String ENVELOPE = "table.envelope";
     public static final String PARTITION_BY = "table.partition.by";
     public static final String SORT_BY = "table.sort.by";
@@ -55,6 +59,7 @@ public record RowSettings(
             VALUE_FORMAT,
             MODE,
             KEY_COLUMNS,
+            DELETES,
             ENVELOPE,
             PARTITION_BY,
             SORT_BY,
@@ -80,6 +85,7 @@ public record RowSettings(
                 read.get(VALUE_FORMAT, text -> text.oneOf(ColumnFormat.class)),
                 read.get(MODE, text -> text.oneOf(TableMode.class)).orElse(TableMode.append),
                 read.get(KEY_COLUMNS, RowSettings::columns).orElse(List.of()),
+                read.get(DELETES, text -> text.oneOf(DeleteMode.class)),
                 read.get(ENVELOPE, Envelope::parse).orElse(Envelope.none),
                 read.get(PARTITION_BY, PartitionField::parseAll).orElse(List.of()),
                 read.get(SORT_BY, SortField::parseAll).orElse(List.of()),
@@ -121,6 +127,7 @@ public record RowSettings(
                 valueFormat,
                 mode,
                 keyColumns,
+                deletes,
                 envelope,
                 partitionBy,
                 sortBy,
@@ -154,8 +161,9 @@ public record RowSettings(
             throw refused(ENVELOPE + " requires structured values; set " + VALUE_FORMAT
                     + " to json, avro or protobuf, not to " + valueFormat.get());
         }
-        if (mode == TableMode.append && !keyColumns.isEmpty()) {
-            throw refused(KEY_COLUMNS + " applies only to upsert tables; set " + MODE + " to upsert");
+        if (mode == TableMode.append && (!keyColumns.isEmpty() || deletes.isPresent())) {
+            throw refused((keyColumns.isEmpty() ? DELETES : KEY_COLUMNS) + " applies only to upsert tables; set " + MODE
+                    + " to upsert");
         }
     }
 
