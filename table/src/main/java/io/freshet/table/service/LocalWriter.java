@@ -5,11 +5,14 @@ import io.freshet.common.table.TableHost;
 import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitListener;
 import io.freshet.table.PublishSettings;
+import io.freshet.table.PublisherParts;
 import io.freshet.table.Tables;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.cpu.CpuGovernor;
 import io.freshet.table.cpu.RoundPacing;
+import io.freshet.table.index.KeyIndexes;
 import io.freshet.table.rows.WriterMemory;
+import io.freshet.table.split.Writers;
 import io.freshet.table.topic.ConsumerLog;
 import io.freshet.table.upkeep.Upkeep;
 import java.time.Duration;
@@ -23,6 +26,7 @@ final class LocalWriter implements TableWriter {
     private final Warehouse warehouse;
     private final LogPool logs;
     private final Upkeep upkeep;
+    private final KeyIndexes indexes;
     private final CpuGovernor governor;
     private final RoundPacing pacing;
 
@@ -34,6 +38,7 @@ final class LocalWriter implements TableWriter {
         this.pacing = new RoundPacing(governor, host.clock());
         WriterMemory.divideAmong(host.writerSlots());
         this.upkeep = new Upkeep(host.clock(), host.randomness(), UPKEEP);
+        this.indexes = KeyIndexes.in(host.scratch().resolve("keys"), host.clock());
     }
 
     @Override
@@ -55,6 +60,7 @@ final class LocalWriter implements TableWriter {
                     making,
                     log,
                     settings.rows().usesBuiltInRegistry() ? settings.withBuiltIn(host.registry()) : settings,
+                    new PublisherParts(Writers.NONE, indexes),
                     isStopped,
                     listener);
             isSound = true;
@@ -69,6 +75,7 @@ final class LocalWriter implements TableWriter {
 
     @Override
     public void maintain(TopicTable topic) {
+        indexes.cleanUp();
         governor.runMaintenance(() -> Tables.maintain(
                 warehouse.forTopic(topic), TopicSettings.of(topic).table(), upkeep));
     }
@@ -76,5 +83,6 @@ final class LocalWriter implements TableWriter {
     @Override
     public void close() {
         logs.close();
+        indexes.close();
     }
 }
