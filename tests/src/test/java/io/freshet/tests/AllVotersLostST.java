@@ -128,7 +128,7 @@ class AllVotersLostST {
         Map<String, String> values = new HashMap<>();
         values.put("storage.uri", s3.uri(BUCKET));
         values.put("storage.upload.interval.ms", "1500"); // uploads and WAL trims are in flight at any time
-        values.put("table.writer.process", "false"); // a separate process yields the CPU to the load
+        values.put("table.writer.process", "false"); // saves the start of another JVM
         values.put("broker.session.timeout.ms", "10000");
         values.put("listener.security.protocol.map", "PLAINTEXT:SASL_SSL,CONTROLLER:SASL_SSL");
         values.put("ssl.keystore.type", "PKCS12");

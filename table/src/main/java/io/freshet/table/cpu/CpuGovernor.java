@@ -22,8 +22,8 @@ public final class CpuGovernor {
     /** Writers are not limited while other work uses less than this fraction of the CPUs. */
     private static final double QUIET_LOAD = 0.25;
 
-    /** Other work is left this multiple of what it uses. On a saturated machine it thereby grows until it has what it needs. */
-    private static final double HEADROOM = 1.25;
+    /** This fraction of any further load is left idle, so that other work can grow until it has what it needs. */
+    private static final double HEADROOM = 0.5;
 
     /** Fractions of the share. */
     private static final double MIN_PACE = 0.1;
@@ -85,8 +85,10 @@ public final class CpuGovernor {
     private void sample(long nowNanos) {
         double load = machine.load();
         int cpus = machine.cpus();
-        double others = (load >= 0 ? load * cpus - (double) usedSinceSampleNanos / (nowNanos - sampledNanos) : cpus);
-        spareCpus = others < QUIET_LOAD * cpus ? Double.POSITIVE_INFINITY : Math.max(0, cpus - HEADROOM * others);
+        double writers = (double) usedSinceSampleNanos / (nowNanos - sampledNanos);
+        double others = load >= 0 ? load * cpus - writers : cpus;
+        double excess = others - QUIET_LOAD * cpus;
+        spareCpus = excess < 0 ? Double.POSITIVE_INFINITY : Math.max(0, cpus - others - HEADROOM * excess);
         sampledNanos = nowNanos;
         usedSinceSampleNanos = 0;
     }

@@ -108,7 +108,7 @@ class CpuGovernorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1", "0.4, 1", "1, 0.75", "1.4, 0.25", "2, 0.1", "NaN, 0.1", "-3, 0.1"})
+    @CsvSource({"0, 1", "0.4, 1", "1, 0.75", "1.3, 0.3", "2, 0.1", "NaN, 0.1", "-3, 0.1"})
     void maintenanceUsesSpareCpuAndAtLeastAQuarterOfTheShare(double otherCpus, double cpus) {
         machine.otherCpus = otherCpus;
         try (CpuGovernor.Job ignored = governor.maintenance()) {

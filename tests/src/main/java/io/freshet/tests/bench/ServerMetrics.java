@@ -15,6 +15,7 @@ import java.util.stream.DoubleStream;
 final class ServerMetrics {
     private static final String BUCKET = "_bucket{";
     private static final String BOUND = "le=\"";
+    private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
     private final List<String> lines;
 
@@ -24,8 +25,7 @@ final class ServerMetrics {
 
     static ServerMetrics of(int httpPort) throws IOException, InterruptedException {
         URI uri = URI.create("http://localhost:" + httpPort + "/metrics");
-        String text = HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+        String text = CLIENT.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
                 .body();
         return new ServerMetrics(text.lines().toList());
     }

@@ -54,7 +54,7 @@ public final class TablesBench {
         this.rounds = rounds;
     }
 
-    /** Arguments: distribution, folder for data, tables, MiB/s, seconds of a phase, rounds, where tables are written (beside, inside or apart), and the lag of the loaded topic. */
+    /** Arguments: distribution, folder for data, tables (0 to measure the effect on clients instead), MiB/s, seconds of a phase, rounds, where tables are written (beside, inside or apart), and the lag of the loaded topic. */
     public static void main(String[] a) throws Exception {
         Path work = Files.createDirectories(Path.of(a[1]));
         int httpPort = ServerProcess.freePort();
@@ -73,6 +73,7 @@ public final class TablesBench {
                     .toList();
             if (!topics.isEmpty()) {
                 bench.freshness(admin, topics);
+                return;
             }
             bench.createTopics(a[7]);
             int recordsPerSecond = (int) (Double.parseDouble(a[3]) * RECORDS_PER_MIB);
@@ -157,9 +158,9 @@ public final class TablesBench {
         }
     }
 
-    /** Work that has nothing to do with the broker, at the writer's priority: what it costs the load is the machine's doing. */
+    /** Work that has nothing to do with the broker, with the writer's scheduling policy: what it costs the load is the machine's doing. */
     private void useIdleCpu() throws IOException, InterruptedException {
-        Process busy = new ProcessBuilder("chrt", "--idle", "0", "gzip")
+        Process busy = new ProcessBuilder("chrt", "--batch", "0", "gzip")
                 .redirectInput(new File("/dev/urandom"))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -201,7 +202,7 @@ public final class TablesBench {
         }
     }
 
-    private static void set(Admin admin, String topic, Map<String, String> settings)
+    static void set(Admin admin, String topic, Map<String, String> settings)
             throws ExecutionException, InterruptedException {
         List<AlterConfigOp> changes = settings.entrySet().stream()
                 .map(setting -> new AlterConfigOp(
