@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /** The configurations of topics that make them Iceberg tables, and names of another server for some of them. */
@@ -165,8 +164,20 @@ public final class TableKeys {
                     STRING,
                     "",
                     LOW,
-                    "The ids of the brokers that may write the table, for example 4,5; one of them is chosen. If"
-                            + " empty, or if none of them is running, the leader of partition 0 writes the table.")
+                    "The ids of the brokers that may write the table, for example 4,5, a range such as 100-199, or 100- for all ids from 100. If"
+                            + " empty, the leader of partition 0 commits the table, and any broker may write rows.")
+            .define(
+                    "table.writers.min",
+                    INT,
+                    1,
+                    LOW,
+                    "The minimum number of writers of a commit, if there are enough partitions with new records and free writer slots.")
+            .define(
+                    "table.writers.max",
+                    INT,
+                    0,
+                    LOW,
+                    "The maximum number of writers of a commit. If 0, it is the number of partitions.")
             .define("table.format.version", INT, 2, LOW, "The Iceberg format version: 2 or 3.");
 
     /** What the names of AutoMQ are called here, with values made the same. */
@@ -255,7 +266,7 @@ public final class TableKeys {
 
     /** Throws InvalidConfigurationException if there is a name that nobody knows, or Kafka's ConfigException for a value of another type. */
     public static void checkTypes(Map<String, String> settings) {
-        brokers(settings.getOrDefault(BROKERS, ""));
+        BrokerPool.parse(settings.getOrDefault(BROKERS, ""));
         settings.forEach((name, value) -> {
             ConfigDef.ConfigKey key = TOPIC_CONFIG_DEF.configKeys().get(name);
             if (key == null) {
@@ -278,18 +289,5 @@ public final class TableKeys {
         return TOPIC_CONFIG_DEF.names().stream()
                 .min(Comparator.comparingInt(known -> EditDistance.between(name, known)))
                 .filter(known -> EditDistance.between(name, known) <= name.length() / 3);
-    }
-
-    /** The ids in a value of {@link #BROKERS}; ConfigException if there is anything else. */
-    public static List<Integer> brokers(String value) {
-        try {
-            return Stream.of(value.split("[,\\s]+"))
-                    .filter(id -> !id.isEmpty())
-                    .map(Integer::parseUnsignedInt)
-                    .toList();
-        } catch (NumberFormatException e) {
-            throw new ConfigException(
-                    BROKERS, value, "expected a list of broker ids, such as 4,5 (see freshet broker list)");
-        }
     }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +41,11 @@ public final class Threads {
                 threads, threads, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(queueLength), factory(name));
         pool.allowCoreThreadTimeOut(true);
         return pool;
+    }
+
+    /** Starts a thread only if none is idle. Beyond {@code maxThreads}, tasks are rejected with RejectedExecutionException. */
+    public static ExecutorService growingPool(String name, int maxThreads) {
+        return new ThreadPoolExecutor(0, maxThreads, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), factory(name));
     }
 
     /** A scheduler with its own thread; close it with {@link SchedulerThread#close()}. */

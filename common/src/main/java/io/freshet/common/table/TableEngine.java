@@ -17,7 +17,7 @@ public interface TableEngine {
      *
      * @param maintenanceIntervalMs mean time after which each table is compacted and cleaned again
      */
-    TableService start(TableHost host, Writing writing, long maintenanceIntervalMs);
+    TableService start(TableHost host, TableCluster cluster, Writing writing, long maintenanceIntervalMs);
 
     /** Where records become rows. */
     enum Writing {

@@ -35,6 +35,12 @@ public interface TableService extends AutoCloseable {
     CompletableFuture<Optional<String>> rejection(
             TopicTable topic, boolean isKey, String type, String text, Map<String, String> references);
 
+    /** Responds to what another broker's committer has passed to {@link TableCluster#send}. */
+    String serveCommitter(String request);
+
+    /** By topic, the number of writers of the latest commit, for the tables that this broker commits. */
+    Map<String, Integer> writerCounts();
+
     /** Answers a request of Iceberg's REST protocol. */
     CompletableFuture<Reply> answer(Request request);
 

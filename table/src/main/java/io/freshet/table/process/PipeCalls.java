@@ -43,9 +43,7 @@ public final class PipeCalls {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** More than the other end calls with: a call may take hours, and others must not wait for it. */
-    private static final int THREADS = 16;
-
-    private static final int MAX_WAITING = 1_000;
+    private static final int THREADS = 512;
 
     private final String peer;
     private final BufferedReader input;
@@ -83,7 +81,7 @@ public final class PipeCalls {
     public <T> void serve(Class<T> type, T target) {
         Map<String, Method> methods =
                 Stream.of(type.getMethods()).collect(Collectors.toMap(Method::getName, method -> method));
-        ExecutorService threads = Threads.pool("freshet-table-call", THREADS, MAX_WAITING);
+        ExecutorService threads = Threads.growingPool("freshet-table-call", THREADS);
         try (input) {
             for (String line = input.readLine(); line != null; line = input.readLine()) {
                 JsonNode message = JSON.readTree(line);

@@ -11,6 +11,7 @@ import io.freshet.table.CommitReport;
 import io.freshet.table.PublishSettings;
 import io.freshet.table.Stage;
 import io.freshet.table.catalog.CatalogErrors;
+import io.freshet.table.split.Writers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -40,6 +41,7 @@ final class FollowedTopic implements AutoCloseable {
     private final Parts parts;
     private final TableMeters meters;
     private final TableHealth health;
+    private final WriterTeam team;
     private volatile boolean isStopped;
     private volatile boolean isIsolated;
     private volatile boolean holdsIsolation;
@@ -50,13 +52,23 @@ final class FollowedTopic implements AutoCloseable {
      * @param isolatedWriter for tables that were being written when {@code writer} ran out of memory
      * @param isolation has one permit, for the use of {@code isolatedWriter}
      */
-    record Parts(TableWriter writer, TableWriter isolatedWriter, Semaphore isolation, Clock clock) {}
+    record Parts(
+            TableWriter writer, TableWriter isolatedWriter, Semaphore isolation, WriterBrokers brokers, Clock clock) {}
 
     FollowedTopic(TopicTable topic, Parts parts, TableMeters meters) {
         this.topic = topic;
         this.parts = parts;
         this.meters = meters;
         health = new TableHealth(topic.topic(), lag(topic), parts.clock);
+        team = new WriterTeam(topic, lag(topic), limits(topic), parts.brokers, meters.writers());
+    }
+
+    private static WriterCount.Limits limits(TopicTable topic) {
+        try {
+            return TopicSettings.writers(topic);
+        } catch (FreshetException reportedByFirstRound) {
+            return new WriterCount.Limits(1, 1);
+        }
     }
 
     private static Duration lag(TopicTable topic) {
@@ -75,6 +87,11 @@ final class FollowedTopic implements AutoCloseable {
         return health;
     }
 
+    /** The number of writers of the latest commit. */
+    int writerCount() {
+        return team.size();
+    }
+
     boolean isStopped() {
         return isStopped;
     }
@@ -89,11 +106,11 @@ final class FollowedTopic implements AutoCloseable {
      *
      * @param doOthersWait whether other tables wait for this thread
      */
-    long round(BooleanSupplier doOthersWait) {
+    long round(RoundQueue.Slot slot, BooleanSupplier doOthersWait) {
         long beganNs = parts.clock.nanoTime();
         // A table that occupies the isolated writer for long is probably the cause, so the others need not wait for it.
         holdsIsolation = isIsolated && parts.isolation.tryAcquire();
-        try {
+        try (WriterTeam.Session writers = team.open(slot)) {
             health.entered(Stage.OPENING);
             String rejection = topic.settings().get(TopicTable.REJECTION);
             if (rejection != null) {
@@ -101,7 +118,12 @@ final class FollowedTopic implements AutoCloseable {
             }
             PublishSettings settings = TopicSettings.of(topic);
             TimeSlice slice = new TimeSlice(parts.clock, doOthersWait);
-            writer().publish(topic, () -> isStopped || slice.mustEnd(), new Events());
+            // A table that may have caused an OutOfMemoryError must not spread it to other writers.
+            writer().publish(
+                            topic,
+                            isIsolated ? Writers.NONE : writers,
+                            () -> isStopped || slice.mustEnd(),
+                            new Events());
             if (isStopped || slice.wasCutShort()) {
                 return 0;
             }
@@ -110,8 +132,9 @@ final class FollowedTopic implements AutoCloseable {
             isIsolated = false;
             long roundMs = TimeUnit.NANOSECONDS.toMillis(parts.clock.nanoTime() - beganNs);
             long lagMs = settings.rows().lag().toMillis();
-            // A record that arrives just after a round begins waits for the end of the next one.
-            return Math.max(MIN_PAUSE_MS, Math.max(lagMs / 2, lagMs - 2 * roundMs) - roundMs);
+            // A record that arrives just after a round begins waits for the end of the next one. The pause is that of
+            // a single writer, because a longer one would build up a backlog that only several writers can handle.
+            return Math.max(MIN_PAUSE_MS, Math.max(lagMs / 2, lagMs - 2 * roundMs * writers.maxSize()) - roundMs);
         } catch (RuntimeException | Error e) { // a missing library must be reported too
             return isStopped ? 0 : failed(CatalogErrors.of(e));
         } finally {
@@ -135,6 +158,7 @@ final class FollowedTopic implements AutoCloseable {
     /** Detects a round that is overdue. Does not block. */
     void check() {
         health.check(writer().problem());
+        team.check();
         updateMeters();
     }
 

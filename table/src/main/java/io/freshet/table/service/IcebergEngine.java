@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.service;
 
+import io.freshet.common.table.TableCluster;
 import io.freshet.common.table.TableEngine;
 import io.freshet.common.table.TableHost;
 import io.freshet.common.table.TableService;
@@ -15,7 +16,7 @@ public final class IcebergEngine implements TableEngine {
     }
 
     @Override
-    public TableService start(TableHost host, Writing writing, long maintenanceIntervalMs) {
-        return new TablePublishers(host, writing, maintenanceIntervalMs);
+    public TableService start(TableHost host, TableCluster cluster, Writing writing, long maintenanceIntervalMs) {
+        return new TablePublishers(host, cluster, writing, maintenanceIntervalMs);
     }
 }

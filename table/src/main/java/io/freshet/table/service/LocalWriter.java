@@ -12,11 +12,14 @@ import io.freshet.table.cpu.CpuGovernor;
 import io.freshet.table.cpu.RoundPacing;
 import io.freshet.table.index.KeyIndexes;
 import io.freshet.table.rows.WriterMemory;
+import io.freshet.table.split.WriteResult;
+import io.freshet.table.split.WriteTask;
 import io.freshet.table.split.Writers;
 import io.freshet.table.topic.ConsumerLog;
 import io.freshet.table.upkeep.Upkeep;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** Writes tables in this process, on the caller's thread. */
 final class LocalWriter implements TableWriter {
@@ -42,30 +45,42 @@ final class LocalWriter implements TableWriter {
     }
 
     @Override
-    public void publish(TopicTable topic, BooleanSupplier isStopped, CommitListener listener) {
+    public void publish(TopicTable topic, Writers writers, BooleanSupplier isStopped, CommitListener listener) {
         Duration lag = TopicSettings.of(topic).rows().lag();
-        pacing.run(topic.topic(), lag, isStopped, mustEnd -> publishRound(topic, mustEnd, listener));
+        pacing.run(topic.topic(), lag, isStopped, mustEnd -> publishRound(topic, writers, mustEnd, listener));
     }
 
-    private void publishRound(TopicTable topic, BooleanSupplier isStopped, CommitListener listener) {
+    private void publishRound(TopicTable topic, Writers writers, BooleanSupplier isStopped, CommitListener listener) {
+        Warehouse making = warehouse
+                .forTopic(topic)
+                .makingTablesWhile(
+                        () -> !isStopped.getAsBoolean() && host.isWanted().test(topic));
+        withLog(topic, log -> {
+            Tables.publish(making, log, settings(topic), new PublisherParts(writers, indexes), isStopped, listener);
+            return true;
+        });
+    }
+
+    @Override
+    public WriteResult write(TopicTable topic, WriteTask task, BooleanSupplier mustFinish) {
+        return governor.runBehind(() ->
+                withLog(topic, log -> Tables.write(warehouse.forTopic(topic), log, settings(topic), task, mustFinish)));
+    }
+
+    private PublishSettings settings(TopicTable topic) {
+        PublishSettings settings = TopicSettings.of(topic);
+        return settings.rows().usesBuiltInRegistry() ? settings.withBuiltIn(host.registry()) : settings;
+    }
+
+    private <T> T withLog(TopicTable topic, Function<ConsumerLog, T> work) {
         ConsumerLog log = logs.take(topic.topic());
-        boolean isSound = false;
+        boolean isIntact = false;
         try {
-            Warehouse making = warehouse
-                    .forTopic(topic)
-                    .makingTablesWhile(
-                            () -> !isStopped.getAsBoolean() && host.isWanted().test(topic));
-            PublishSettings settings = TopicSettings.of(topic);
-            Tables.publish(
-                    making,
-                    log,
-                    settings.rows().usesBuiltInRegistry() ? settings.withBuiltIn(host.registry()) : settings,
-                    new PublisherParts(Writers.NONE, indexes),
-                    isStopped,
-                    listener);
-            isSound = true;
+            T result = work.apply(log);
+            isIntact = true;
+            return result;
         } finally {
-            if (isSound) {
+            if (isIntact) {
                 logs.giveBack(log);
             } else {
                 log.close();

@@ -12,6 +12,9 @@ import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitListener;
 import io.freshet.table.process.BackgroundJvm;
 import io.freshet.table.process.PipeCalls;
+import io.freshet.table.split.WriteResult;
+import io.freshet.table.split.WriteTask;
+import io.freshet.table.split.Writers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -66,10 +69,13 @@ final class ProcessWriter implements TableWriter {
     }
 
     @Override
-    public void publish(TopicTable topic, BooleanSupplier isStopped, CommitListener listener) {
+    public void publish(TopicTable topic, Writers writers, BooleanSupplier isStopped, CommitListener listener) {
         Child used = running();
         try {
-            answers.during(isStopped, listener, round -> used.writer.publish(topic, round));
+            answers.during(writers, isStopped, listener, round -> {
+                used.writer.publish(topic, round);
+                return true;
+            });
         } catch (FreshetException e) {
             throw used.calls.hasEnded() ? exited(used.process, e) : e;
         } finally {
@@ -77,6 +83,17 @@ final class ProcessWriter implements TableWriter {
                 child = null;
                 end(used.process);
             }
+        }
+    }
+
+    @Override
+    public WriteResult write(TopicTable topic, WriteTask task, BooleanSupplier mustFinish) {
+        Child used = running();
+        try {
+            return answers.during(
+                    Writers.NONE, mustFinish, commit -> {}, round -> used.writer.write(topic, task, round));
+        } catch (FreshetException e) {
+            throw used.calls.hasEnded() ? exited(used.process, e) : e;
         }
     }
 

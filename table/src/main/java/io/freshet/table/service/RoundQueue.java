@@ -4,15 +4,20 @@ package io.freshet.table.service;
 import io.freshet.common.runtime.Clock;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs rounds in order, a few at a time. A round that does not end after its {@link TimeSlice}, because it is blocked or busy with one
- * record, keeps its thread but loses its slot. A table has at most one round in a queue. Thread-safe.
+ * record, keeps its thread but loses its slot. Slots that no round needs are lent to tasks. A table has at most one
+ * round in a queue. Thread-safe.
  */
 final class RoundQueue {
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(35);
@@ -29,15 +34,58 @@ final class RoundQueue {
     private int runningCount;
     private volatile long lastStartNanos;
 
-    private static final class Entry {
-        final Runnable round;
+    /** The right of one thread to convert records. */
+    interface Slot {
+        /** Lets others use the slot while its round only waits. */
+        void suspend();
+
+        /** Ends a suspension at once. If the slot is in use, nothing else starts until one is free again. */
+        void resume();
+
+        /** Ends a task's use of its slot. The slot of a round is released when the round returns. */
+        void release();
+    }
+
+    private final class Entry implements Slot {
+        /** Null for a task. */
+        final @Nullable Consumer<Slot> round;
+
+        boolean isSuspended;
 
         /** When it was queued, and then when it started. */
         long sinceNanos;
 
-        Entry(Runnable round, long sinceNanos) {
+        Entry(@Nullable Consumer<Slot> round, long sinceNanos) {
             this.round = round;
             this.sinceNanos = sinceNanos;
+        }
+
+        @Override
+        public void suspend() {
+            synchronized (RoundQueue.this) {
+                isSuspended |= inSlots.remove(this);
+                startNext();
+            }
+        }
+
+        @Override
+        public void resume() {
+            synchronized (RoundQueue.this) {
+                if (isSuspended) {
+                    isSuspended = false;
+                    inSlots.add(this);
+                }
+            }
+        }
+
+        @Override
+        public void release() {
+            synchronized (RoundQueue.this) {
+                isSuspended = false;
+                inSlots.remove(this);
+                runningCount--;
+                startNext();
+            }
         }
     }
 
@@ -50,9 +98,38 @@ final class RoundQueue {
         lastStartNanos = clock.nanoTime();
     }
 
-    synchronized void add(Runnable round) {
+    synchronized void add(Consumer<Slot> round) {
         waiting.add(new Entry(round, clock.nanoTime()));
         startNext();
+    }
+
+    /** A slot for a task, if one is free and no round waits. */
+    synchronized Optional<Slot> tryTake() {
+        if (!waiting.isEmpty() || !hasFreeSlot()) {
+            return Optional.empty();
+        }
+        Entry task = new Entry(null, clock.nanoTime());
+        inSlots.add(task);
+        runningCount++;
+        return Optional.of(task);
+    }
+
+    private boolean hasFreeSlot() {
+        return inSlots.size() < slots && runningCount < maxThreads;
+    }
+
+    /** The number of slots that rounds leave to tasks. */
+    synchronized int spareCount() {
+        long rounds = inSlots.stream().filter(entry -> entry.round != null).count();
+        return (int) Math.max(0, slots - rounds);
+    }
+
+    synchronized int usedCount() {
+        return inSlots.size();
+    }
+
+    synchronized int waitingCount() {
+        return waiting.size();
     }
 
     synchronized boolean hasWaiting() {
@@ -70,7 +147,7 @@ final class RoundQueue {
         if (!waiting.isEmpty() && nowNanos - waiting.element().sinceNanos >= GRACE_NANOS) {
             inSlots.removeIf(running -> nowNanos - running.sinceNanos >= STUCK_NANOS);
         }
-        while (!waiting.isEmpty() && inSlots.size() < slots && runningCount < maxThreads) {
+        while (!waiting.isEmpty() && hasFreeSlot()) {
             Entry next = waiting.remove();
             next.sinceNanos = nowNanos;
             lastStartNanos = nowNanos;
@@ -86,13 +163,9 @@ final class RoundQueue {
 
     private void run(Entry entry) {
         try {
-            entry.round.run();
+            Objects.requireNonNull(entry.round).accept(entry);
         } finally {
-            synchronized (this) {
-                inSlots.remove(entry);
-                runningCount--;
-                startNext();
-            }
+            entry.release();
         }
     }
 }

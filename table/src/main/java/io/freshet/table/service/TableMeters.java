@@ -33,6 +33,7 @@ final class TableMeters implements CommitListener, AutoCloseable {
     private final Timer appendToVisible;
     private final Timer eventToVisible;
     private final List<Meter> all;
+    private final WriterMeters writers;
     private volatile long wholeUpToNs;
     private volatile boolean isPaused;
     private volatile boolean isStalled;
@@ -42,6 +43,7 @@ final class TableMeters implements CommitListener, AutoCloseable {
         this.clock = clock;
         this.wholeUpToNs = clock.nanoTime();
         Tags tags = Tags.of("topic", topic);
+        writers = new WriterMeters(registry, tags);
         rows = counter("freshet.table.rows", "Rows committed", tags);
         commits = counter("freshet.table.commits", "Commits that added rows or skipped offset gaps", tags);
         failures = counter(
@@ -89,6 +91,10 @@ final class TableMeters implements CommitListener, AutoCloseable {
                 .register(registry);
     }
 
+    WriterMeters writers() {
+        return writers;
+    }
+
     /** Everything that was in the topic at {@code nanoTime} is in the table. */
     void whole(long nanoTime) {
         wholeUpToNs = nanoTime;
@@ -129,5 +135,6 @@ final class TableMeters implements CommitListener, AutoCloseable {
     @Override
     public void close() {
         all.forEach(registry::remove);
+        writers.close();
     }
 }

@@ -6,6 +6,7 @@ import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.table.IndexAction;
 import io.freshet.common.table.IndexStatus;
+import io.freshet.common.table.TableCluster;
 import io.freshet.common.table.TableDetails;
 import io.freshet.common.table.TableEngine;
 import io.freshet.common.table.TableHost;
@@ -16,6 +17,7 @@ import io.freshet.common.table.TopicTable;
 import io.freshet.schema.RegisteredSchema;
 import io.freshet.table.catalog.CatalogErrors;
 import io.freshet.table.catalog.Warehouse;
+import io.micrometer.core.instrument.Meter;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,10 +39,10 @@ import org.slf4j.LoggerFactory;
 final class TablePublishers implements TableService {
     private static final Logger LOG = LoggerFactory.getLogger(TablePublishers.class);
 
-    private static final int ROUND_SLOTS = 2;
-    private static final int ROUND_THREADS = 6;
+    /** For rounds that are stuck or only wait, and therefore have no slot. */
+    private static final int SPARE_THREADS = 4;
+
     private static final int RETRY_THREADS = 3;
-    private static final int ALL_THREADS = ROUND_THREADS + 2 * RETRY_THREADS;
     private static final long CHECK_MS = 1_000;
     private static final int MAX_TOPICS = 100_000;
     private static final int QUESTION_THREADS = 4;
@@ -57,7 +60,10 @@ final class TablePublishers implements TableService {
     private final RestCatalog rest;
     private final IndexRequests indexRequests;
     private final ExecutorService indexScans = Threads.pool("freshet-table-index", 1, 1);
-    private final ExecutorService rounds = Threads.pool("freshet-table", ALL_THREADS, ALL_THREADS);
+    private final ExecutorService rounds;
+    private final ExecutorService taskThreads;
+    private final WriterTasks tasks;
+    private final List<Meter> slotMeters;
     private final ExecutorService questions = Threads.pool("freshet-table-catalog", QUESTION_THREADS, MAX_QUESTIONS);
     private final ExecutorService upkeeps = Threads.pool("freshet-table-upkeep", 1, MAX_TOPICS);
 
@@ -74,7 +80,7 @@ final class TablePublishers implements TableService {
     private final Map<String, FollowedTopic> followed = new HashMap<>();
     private boolean isClosed;
 
-    TablePublishers(TableHost host, TableEngine.Writing writing, long maintenanceIntervalMs) {
+    TablePublishers(TableHost host, TableCluster cluster, TableEngine.Writing writing, long maintenanceIntervalMs) {
         this.host = host;
         this.maintenanceIntervalMs = maintenanceIntervalMs;
         useOwnLibraries();
@@ -87,10 +93,22 @@ final class TablePublishers implements TableService {
                 isApart ? new ProcessWriter(host, this::hasTables, false) : new LocalWriter(host, warehouse);
         TableWriter isolatedWriter = isApart ? new ProcessWriter(host, this::hasTables, true) : writer;
         TableProblems problems = new TableProblems(host.catalog());
-        parts = new FollowedTopic.Parts(writer, isolatedWriter, new Semaphore(1), host.clock());
         queries = new TableQueries(warehouse, problems);
         reporter = new ProblemReporter(problems, host.clock());
-        healthy = new RoundQueue(rounds, ROUND_SLOTS, ROUND_THREADS, host.clock());
+        int healthyThreads = host.writerSlots() + SPARE_THREADS;
+        int allThreads = healthyThreads + 2 * RETRY_THREADS;
+        rounds = Threads.pool("freshet-table", allThreads, allThreads);
+        taskThreads = Threads.growingPool("freshet-table-task", allThreads);
+        healthy = new RoundQueue(rounds, host.writerSlots(), healthyThreads, host.clock());
+        slotMeters = WriterMeters.ofSlots(host.meters(), host.writerSlots(), healthy);
+        tasks = new WriterTasks(
+                writer::write,
+                healthy,
+                taskThreads,
+                topic -> cluster.rejection(topic).or(writer::problem),
+                host.clock());
+        WriterBrokers brokers = new WriterBrokers(cluster, tasks, host.clock(), host.randomness());
+        parts = new FollowedTopic.Parts(writer, isolatedWriter, new Semaphore(1), brokers, host.clock());
         failing = new RoundQueue(rounds, 1, RETRY_THREADS, host.clock());
         isolated = new RoundQueue(rounds, 1, RETRY_THREADS, host.clock());
         look = new TableLook(warehouse);
@@ -124,8 +142,19 @@ final class TablePublishers implements TableService {
         }
     }
 
-    private synchronized boolean hasTables() {
-        return !followed.isEmpty();
+    private boolean hasTables() {
+        return !followed().isEmpty() || tasks.wasRecentlyUsed();
+    }
+
+    @Override
+    public String serveCommitter(String request) {
+        return TaskMessages.encode(tasks.serve(TaskMessages.decode(request, TaskMessages.Request.class)));
+    }
+
+    @Override
+    public Map<String, Integer> writerCounts() {
+        return followed().stream()
+                .collect(Collectors.toMap(known -> known.topic().topic(), FollowedTopic::writerCount));
     }
 
     private void begin(FollowedTopic topic) {
@@ -135,10 +164,10 @@ final class TablePublishers implements TableService {
         }
         RoundQueue queue = topic.isIsolated() ? isolated : topic.health().isFailing() ? failing : healthy;
         topic.health().queued(queue::standstillNanos);
-        queue.add(() -> {
+        queue.add(slot -> {
             useOwnLibraries();
             if (!topic.isStopped()) {
-                long nextMs = topic.round(queue::hasWaiting);
+                long nextMs = topic.round(slot, queue::hasWaiting);
                 host.scheduler().schedule(nextMs, () -> {
                     if (!topic.isStopped()) {
                         begin(topic);
@@ -155,6 +184,7 @@ final class TablePublishers implements TableService {
     /** Runs on the scheduler, because all threads of rounds may be blocked. */
     private void check() {
         List.of(healthy, failing, isolated).forEach(RoundQueue::startNext);
+        tasks.check();
         List<FollowedTopic> topics = followed();
         if (topics.isEmpty()) {
             return;
@@ -265,7 +295,10 @@ final class TablePublishers implements TableService {
             checks.cancel();
             followed.values().forEach(FollowedTopic::stop);
         }
+        tasks.stop();
         Threads.stop(rounds, LAST_COMMITS);
+        Threads.stop(taskThreads, Duration.ZERO);
+        slotMeters.forEach(host.meters()::remove);
         Threads.stop(reports, Duration.ZERO);
         Threads.stop(listings, Duration.ZERO);
         Threads.stop(indexScans, Duration.ZERO);

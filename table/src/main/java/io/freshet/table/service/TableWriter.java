@@ -5,13 +5,19 @@ import io.freshet.common.table.IndexAction;
 import io.freshet.common.table.IndexStatus;
 import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitListener;
+import io.freshet.table.split.WriteResult;
+import io.freshet.table.split.WriteTask;
+import io.freshet.table.split.Writers;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** The heavy work on tables: all that reads records or rows. Calls block; safe for use by many threads. */
 interface TableWriter extends AutoCloseable {
     /** Publishes all that is in the topic now. When {@code isStopped}, it commits what it has read and returns. */
-    void publish(TopicTable topic, BooleanSupplier isStopped, CommitListener listener);
+    void publish(TopicTable topic, Writers writers, BooleanSupplier isStopped, CommitListener listener);
+
+    /** Writes the files of one task, for the table's committer. */
+    WriteResult write(TopicTable topic, WriteTask task, BooleanSupplier mustFinish);
 
     /** Larger files, a shorter history, nothing left over. */
     void maintain(TopicTable topic);

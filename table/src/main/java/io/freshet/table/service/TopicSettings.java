@@ -17,6 +17,8 @@ public final class TopicSettings {
     static final String RETENTION_GUARD = "table.retention.guard";
     static final String SCHEMA_POLICY = "table.schema.policy";
     static final String PAUSE = "table.pause";
+    static final String MIN_WRITERS = "table.writers.min";
+    static final String MAX_WRITERS = "table.writers.max";
 
     private TopicSettings() {}
 
@@ -24,6 +26,7 @@ public final class TopicSettings {
     public static PublishSettings of(TopicTable topic) {
         Map<String, String> settings = topic.settings();
         requirePolicy(settings);
+        writers(topic);
         boolean isGuarded = !"false".equals(settings.get(RETENTION_GUARD));
         return PublishSettings.of(topic.topic(), table(topic), settings)
                 .endingWhenCaughtUp(true)
@@ -62,6 +65,26 @@ public final class TopicSettings {
                     NAME + " is '" + name + "': a table name cannot contain dots; only " + NAMESPACE + " can");
         }
         return TableName.in(namespace, name);
+    }
+
+    static WriterCount.Limits writers(TopicTable topic) {
+        int min = number(topic, MIN_WRITERS, 1);
+        int max = number(topic, MAX_WRITERS, 0);
+        if (max != 0 && min > max) {
+            throw new FreshetException(
+                    ErrorKind.INVALID, MIN_WRITERS + " is " + min + "; it must not exceed " + MAX_WRITERS + "=" + max);
+        }
+        return new WriterCount.Limits(min, max == 0 ? Integer.MAX_VALUE : max);
+    }
+
+    /** The default is also the minimum. */
+    private static int number(TopicTable topic, String setting, int minimum) {
+        String value = given(topic, setting, Integer.toString(minimum));
+        if (!value.matches("[0-9]{1,9}") || Integer.parseInt(value) < minimum) {
+            throw new FreshetException(
+                    ErrorKind.INVALID, setting + " is '" + value + "'; it must be a number of at least " + minimum);
+        }
+        return Integer.parseInt(value);
     }
 
     /** Since when and why an operator has paused the table; empty if it goes on. */

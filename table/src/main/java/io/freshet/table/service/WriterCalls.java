@@ -10,11 +10,15 @@ import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitReport;
 import io.freshet.table.Stage;
 import io.freshet.table.process.CounterRelay;
+import io.freshet.table.split.WriteResult;
+import io.freshet.table.split.WriteTask;
+import io.freshet.table.split.Writers;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a server and the process that writes its tables ask of each other. A round is one call of {@link OfWriter#publish}. */
+/** What a server and the process that writes its tables ask of each other. A round is one call of {@link OfWriter#publish} or {@link OfWriter#write}. */
 public final class WriterCalls {
     private WriterCalls() {}
 
@@ -32,12 +36,17 @@ public final class WriterCalls {
 
         void publish(TopicTable topic, long round);
 
+        WriteResult write(TopicTable topic, WriteTask task, long round);
+
         void maintain(TopicTable topic);
 
         IndexStatus index(TopicTable topic, IndexAction action);
     }
 
-    /** {@link TableHost} and {@link CommitListener}, as the server serves them. */
+    /** One {@link Writers.Writer}. Calls refer to it by its index in the latest assignment of the round. */
+    public record Share(Set<Integer> partitions, String idSuffix) {}
+
+    /** {@link TableHost}, {@link CommitListener} and {@link Writers}, as the server serves them. */
     public interface OfServer extends CatalogStore {
         boolean isWanted(TopicTable topic);
 
@@ -55,6 +64,24 @@ public final class WriterCalls {
         void conflicted(long round);
 
         void entered(long round, Stage stage);
+
+        List<Share> assignWriters(long round, Map<Integer, Long> backlog);
+
+        void startWriter(long round, int index, WriteTask task);
+
+        /** Polls all writers, and returns the indexes of those that have a result or have failed. */
+        Set<Integer> endedWriters(long round);
+
+        @Nullable
+        WriteResult writerResult(long round, int index);
+
+        void finishWriter(long round, int index);
+
+        void cancelWriter(long round, int index);
+
+        void droppedWriter(long round, int index, String reason);
+
+        void worked(long round, long offsets, int writers, long writingNanos, long committingNanos);
 
         void heartbeat();
 

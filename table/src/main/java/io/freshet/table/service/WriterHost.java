@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.service;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.common.registry.RegistryService;
 import io.freshet.common.table.CatalogStore;
 import io.freshet.common.table.TableHost;
@@ -9,22 +11,30 @@ import io.freshet.table.CommitListener;
 import io.freshet.table.CommitReport;
 import io.freshet.table.Stage;
 import io.freshet.table.process.CounterRelay;
+import io.freshet.table.split.WriteResult;
+import io.freshet.table.split.WriteTask;
+import io.freshet.table.split.Writers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /** The server's answers to the process that writes its tables. Safe for use by many threads. */
 final class WriterHost implements WriterCalls.OfServer {
     /** One that the server does not wait for any longer. */
-    private static final Round ABANDONED = new Round(() -> true, commit -> {});
+    private static final Round ABANDONED =
+            new Round(Writers.NONE, () -> true, commit -> {}, new CopyOnWriteArrayList<>());
 
     private final TableHost host;
     private final AtomicLong numbers = new AtomicLong();
@@ -32,18 +42,19 @@ final class WriterHost implements WriterCalls.OfServer {
 
     private volatile long heartbeatNanos;
 
-    private record Round(BooleanSupplier isStopped, CommitListener listener) {}
+    private record Round(
+            Writers writers, BooleanSupplier isStopped, CommitListener listener, List<Writers.Writer> assigned) {}
 
     WriterHost(TableHost host) {
         this.host = host;
     }
 
-    /** Runs {@code round} with the number by which the process reaches the other two arguments. */
-    void during(BooleanSupplier isStopped, CommitListener listener, LongConsumer round) {
+    /** Runs {@code round} with the number by which the process reaches the other arguments. */
+    <T> T during(Writers writers, BooleanSupplier isStopped, CommitListener listener, LongFunction<T> round) {
         long number = numbers.incrementAndGet();
-        rounds.put(number, new Round(isStopped, listener));
+        rounds.put(number, new Round(writers, isStopped, listener, new CopyOnWriteArrayList<>()));
         try {
-            round.accept(number);
+            return round.apply(number);
         } finally {
             rounds.remove(number);
         }
@@ -116,6 +127,72 @@ final class WriterHost implements WriterCalls.OfServer {
     @Override
     public void entered(long round, Stage stage) {
         find(round).listener.entered(stage);
+    }
+
+    @Override
+    public List<WriterCalls.Share> assignWriters(long round, Map<Integer, Long> backlog) {
+        Round found = find(round);
+        found.assigned.clear();
+        found.assigned.addAll(found.writers.assign(backlog));
+        return found.assigned.stream()
+                .map(writer -> new WriterCalls.Share(writer.partitions(), writer.idSuffix()))
+                .toList();
+    }
+
+    private Writers.Writer writer(long round, int index) {
+        List<Writers.Writer> assigned = find(round).assigned;
+        if (index >= assigned.size()) {
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "The broker has ended this round");
+        }
+        return assigned.get(index);
+    }
+
+    @Override
+    public void startWriter(long round, int index, WriteTask task) {
+        writer(round, index).start(task);
+    }
+
+    @Override
+    public Set<Integer> endedWriters(long round) {
+        List<Writers.Writer> assigned = find(round).assigned;
+        return IntStream.range(0, assigned.size())
+                .filter(index -> hasEnded(assigned.get(index)))
+                .boxed()
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean hasEnded(Writers.Writer writer) {
+        try {
+            return writer.poll().isPresent();
+        } catch (FreshetException thrownAgainByWriterResult) {
+            return true;
+        }
+    }
+
+    @Override
+    public @Nullable WriteResult writerResult(long round, int index) {
+        return writer(round, index).poll().orElse(null);
+    }
+
+    @Override
+    public void finishWriter(long round, int index) {
+        writer(round, index).finish();
+    }
+
+    @Override
+    public void cancelWriter(long round, int index) {
+        writer(round, index).cancel();
+    }
+
+    @Override
+    public void droppedWriter(long round, int index, String reason) {
+        find(round).writers.dropped(writer(round, index), reason);
+    }
+
+    @Override
+    public void worked(long round, long offsets, int writers, long writingNanos, long committingNanos) {
+        Duration writing = Duration.ofNanos(writingNanos);
+        find(round).writers.committed(new Writers.Work(offsets, writers, writing, Duration.ofNanos(committingNanos)));
     }
 
     @Override

@@ -16,6 +16,8 @@ import io.freshet.table.CommitReport;
 import io.freshet.table.Stage;
 import io.freshet.table.process.CounterRelay;
 import io.freshet.table.process.PipeCalls;
+import io.freshet.table.split.WriteResult;
+import io.freshet.table.split.WriteTask;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.BufferedOutputStream;
@@ -95,7 +97,16 @@ public final class WriterMain implements WriterCalls.OfWriter {
     public void publish(TopicTable topic, long number) {
         Round round = new Round(number);
         try {
-            requireNonNull(writer).publish(topic, round::isStopped, round);
+            requireNonNull(writer).publish(topic, new PipedWriters(server, number, clock), round::isStopped, round);
+        } finally {
+            server.count(counters.increases());
+        }
+    }
+
+    @Override
+    public WriteResult write(TopicTable topic, WriteTask task, long number) {
+        try {
+            return requireNonNull(writer).write(topic, task, new Round(number)::isStopped);
         } finally {
             server.count(counters.increases());
         }

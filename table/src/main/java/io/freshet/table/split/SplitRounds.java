@@ -94,7 +94,11 @@ public final class SplitRounds {
                 tasks.put(
                         writer,
                         new WriteTask(
-                                newId(), WriteTask.Basis.of(table, head.get()), own, applied, length().toMillis()));
+                                newId() + writer.idSuffix(),
+                                WriteTask.Basis.of(table, head.get()),
+                                own,
+                                applied,
+                                length().toMillis()));
             }
             return run(tasks, from, isStopped);
         } finally {

@@ -44,6 +44,11 @@ public interface Writers {
     interface Writer {
         Set<Integer> partitions();
 
+        /** Where the writer runs, as the end of its task's ID and thus a part of file names. */
+        default String idSuffix() {
+            return "";
+        }
+
         /** Makes the writer run {@link PartWriter}. Does not wait for it. */
         void start(WriteTask task);
 

@@ -17,7 +17,7 @@ class RoundQueueTest {
 
     private void add(int count) {
         for (int i = 0; i < count; i++) {
-            queue.add(() -> {});
+            queue.add(slot -> {});
         }
     }
 

@@ -13,6 +13,9 @@ import io.freshet.table.CommitReport;
 import io.freshet.table.Stage;
 import io.freshet.table.catalog.FaultyWarehouse;
 import io.freshet.table.catalog.MemoryCatalogStore;
+import io.freshet.table.split.WriteResult;
+import io.freshet.table.split.WriteTask;
+import io.freshet.table.split.Writers;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -52,9 +55,14 @@ class TableStatusTest {
         int roundCount;
 
         @Override
-        public void publish(TopicTable topic, BooleanSupplier isStopped, CommitListener listener) {
+        public void publish(TopicTable topic, Writers writers, BooleanSupplier isStopped, CommitListener listener) {
             roundCount++;
             round.accept(listener);
+        }
+
+        @Override
+        public WriteResult write(TopicTable topic, WriteTask task, BooleanSupplier mustFinish) {
+            throw new AssertionError("No writers were assigned");
         }
 
         @Override
@@ -72,14 +80,14 @@ class TableStatusTest {
     private FollowedTopic follow() {
         return new FollowedTopic(
                 TOPIC,
-                new FollowedTopic.Parts(writer, isolated, isolation, clock),
+                new FollowedTopic.Parts(writer, isolated, isolation, new TestBrokers(clock, 1, 2).of(1), clock),
                 new TableMeters(meters, clock, "orders"));
     }
 
     private void round(Consumer<CommitListener> script) {
         writer.round = script;
         topic.health().queued(() -> Long.MAX_VALUE);
-        topic.round(() -> false);
+        topic.round(TestBrokers.anySlot(), () -> false);
     }
 
     private void fail(RuntimeException error) {
@@ -149,7 +157,7 @@ class TableStatusTest {
         List<Runnable> started = new ArrayList<>();
         RoundQueue queue = new RoundQueue(started::add, 1, 1, clock);
         for (int i = 0; i < 10; i++) {
-            queue.add(() -> clock.advanceSeconds(30));
+            queue.add(slot -> clock.advanceSeconds(30));
         }
         writer.round = listener -> {
             listener.entered(Stage.READING);
@@ -157,7 +165,7 @@ class TableStatusTest {
             assertThat(status()).isEqualTo("new");
         };
         topic.health().queued(queue::standstillNanos);
-        queue.add(() -> topic.round(queue::hasWaiting));
+        queue.add(slot -> topic.round(slot, queue::hasWaiting));
 
         for (int i = 0; i <= 10; i++) {
             started.get(i).run();

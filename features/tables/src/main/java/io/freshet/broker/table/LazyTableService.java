@@ -121,6 +121,7 @@ final class LazyTableService implements AutoCloseable {
             service = TableEngines.get()
                     .start(
                             host(),
+                            new WriterPeers(context),
                             config.kafka().getBoolean(FreshetKeys.TABLE_WRITER_PROCESS)
                                     ? TableEngine.Writing.IN_OWN_PROCESS
                                     : TableEngine.Writing.IN_THIS_PROCESS,

@@ -2,17 +2,23 @@
 package io.freshet.broker.table;
 
 import io.freshet.broker.config.AllowedRegistries;
+import io.freshet.broker.config.BrokerPool;
 import io.freshet.broker.config.TableKeys;
+import io.freshet.common.table.TableCluster;
 import io.freshet.common.table.TopicTable;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MetadataNode.ImageListener;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -122,12 +128,50 @@ public final class TableTopics implements ImageListener {
         if (first == null) {
             return -1;
         }
-        List<Integer> running = TableKeys.brokers(table.settings().getOrDefault(TableKeys.BROKERS, "")).stream()
+        BrokerPool pool = pool(table);
+        return pool.committer(table.topic(), pool.members(running(image))).orElse(first.leader);
+    }
+
+    private static BrokerPool pool(TopicTable table) {
+        return BrokerPool.parse(table.settings().getOrDefault(TableKeys.BROKERS, ""));
+    }
+
+    private static Set<Integer> running(MetadataImage image) {
+        return image.cluster().brokers().keySet().stream()
                 .filter(id -> isRunning(id, image))
-                .toList();
-        return running.isEmpty()
-                ? first.leader
-                : running.get(Math.floorMod(table.topic().hashCode(), running.size()));
+                .collect(Collectors.toSet());
+    }
+
+    /** Without a pool, any broker may write the table. If no broker of its pool is running, only the committer does. */
+    static TableCluster.Layout layout(TopicTable table, MetadataImage image, int committer) {
+        BrokerPool pool = pool(table);
+        Set<Integer> candidates = new HashSet<>(pool.isEmpty() ? running(image) : pool.members(running(image)));
+        Map<Integer, String> zones = new HashMap<>();
+        image.cluster().brokers().forEach((id, broker) -> {
+            zones.put(id, broker.rack().orElse(""));
+            if (broker.inControlledShutdown()) {
+                candidates.remove(id);
+            }
+        });
+        candidates.add(committer);
+        Map<Integer, Integer> leaders = new HashMap<>();
+        TopicImage topic = image.topics().getTopic(table.topic());
+        if (topic != null) {
+            topic.partitions().forEach((partition, state) -> leaders.put(partition, state.leader));
+        }
+        return new TableCluster.Layout(candidates, leaders, zones);
+    }
+
+    /** Why this broker must not write rows with the settings that a committer has sent; empty if it may. */
+    static Optional<String> writerRejection(TopicTable sent, MetadataImage image, AllowedRegistries registries) {
+        boolean isWanted = in(image, sent.topic())
+                .filter(now -> now.topicId().equals(sent.topicId())
+                        && now.tableName().equals(sent.tableName())
+                        && now.settings().getOrDefault(TableKeys.PAUSE, "").isBlank())
+                .isPresent();
+        return isWanted
+                ? registries.rejection(sent.settings().getOrDefault(TableKeys.SCHEMA_REGISTRY, ""))
+                : Optional.of("According to its metadata, the table is paused, disabled or replaced");
     }
 
     static boolean isRunning(int brokerId, MetadataImage image) {

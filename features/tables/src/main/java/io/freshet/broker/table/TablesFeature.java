@@ -77,6 +77,7 @@ public final class TablesFeature implements Feature {
     /** Table writers read through a Kafka client, so they start only now. */
     @Override
     public void onServing() {
+        new WriterPeers(context).serve(service);
         new TablePages(topics, service, missing, this::lag)
                 .addTo(context.endpoints().http());
         CatalogRights rights = new CatalogRights(topics, catalogAccess(context.config()));

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.table;
+
+import io.freshet.broker.config.AllowedRegistries;
+import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.peers.Question;
+import io.freshet.common.table.TableCluster;
+import io.freshet.common.table.TopicTable;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Connects the committers and writers of different brokers. Only brokers can send its requests. Thread-safe. */
+record WriterPeers(FeatureContext context) implements TableCluster {
+    private static final String SUBJECT = "table-writer";
+    private static final String REQUEST = "request";
+
+    void serve(LazyTableService service) {
+        context.endpoints()
+                .questions()
+                .add(
+                        SUBJECT,
+                        question -> service.ask(running -> CompletableFuture.completedFuture(
+                                running.serveCommitter(question.parameters().getOrDefault(REQUEST, "{}")))));
+    }
+
+    @Override
+    public int brokerId() {
+        return context.config().nodeId();
+    }
+
+    @Override
+    public Layout layout(TopicTable topic) {
+        return TableTopics.layout(topic, context.metadata().image(), brokerId());
+    }
+
+    @Override
+    public Optional<String> rejection(TopicTable topic) {
+        return TableTopics.writerRejection(
+                topic,
+                context.metadata().image(),
+                AllowedRegistries.of(context.config().kafka()));
+    }
+
+    @Override
+    public CompletableFuture<String> send(int brokerId, String request) {
+        return context.cluster().peers().ask(brokerId, new Question(SUBJECT, Map.of(REQUEST, request)), String.class);
+    }
+}
