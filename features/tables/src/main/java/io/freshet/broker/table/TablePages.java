@@ -15,12 +15,13 @@ import io.freshet.console.WebReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** {@code /api/tables}: how the tables of topics are, and {@code /api/tables/TOPIC}: what one of them holds. */
-record TablePages(TableTopics topics, LazyTableService running, MissingPublishers missing, Lag lag) {
+record TablePages(TableTopics topics, LazyTableService running, MissingPublishers missing, WriterPeers peers, Lag lag) {
     /** Tells how far a table is behind its topic that has published these offsets. */
     @FunctionalInterface
     interface Lag {
@@ -32,6 +33,7 @@ record TablePages(TableTopics topics, LazyTableService running, MissingPublisher
      *
      * @param waiting records of the topic that are not in it yet
      * @param behindMs age of the oldest of them; 0 if there is none, −1 if not known
+     * @param writers how many wrote its latest commit; 0 if not known
      */
     record Row(
             String topic,
@@ -42,7 +44,8 @@ record TablePages(TableTopics topics, LazyTableService running, MissingPublisher
             long rows,
             long committedAtMs,
             long waiting,
-            long behindMs) {}
+            long behindMs,
+            int writers) {}
 
     /** One table. */
     record Page(Row summary, TableDetails details) {}
@@ -92,27 +95,33 @@ record TablePages(TableTopics topics, LazyTableService running, MissingPublisher
     }
 
     private CompletableFuture<List<Row>> rows(List<TopicTable> tables, List<TableState> states) {
+        CompletableFuture<Map<String, Integer>> writers = peers.writerCounts(tables);
         List<CompletableFuture<Row>> rows = new ArrayList<>();
         for (int i = 0; i < tables.size(); i++) {
-            rows.add(row(tables.get(i), states.get(i)));
+            rows.add(row(tables.get(i), states.get(i), writers));
         }
         return CompletableFuture.allOf(rows.toArray(CompletableFuture[]::new))
                 .thenApply(done -> rows.stream().map(CompletableFuture::join).toList());
     }
 
-    private CompletableFuture<Row> row(TopicTable table, TableState state) {
+    private CompletableFuture<Row> row(
+            TopicTable table, TableState state, CompletableFuture<Map<String, Integer>> writers) {
         return readable(state, () -> running.ask(service -> service.publishedOffsets(table)))
                 .thenCompose(published -> lag.of(table, published))
-                .handle((behind, error) -> new Row(
-                        state.topic(),
-                        state.table(),
-                        state.location(),
-                        state.status(),
-                        state.reason(),
-                        state.rows(),
-                        state.committedAtMs(),
-                        error == null ? behind.records() : GroupLag.UNKNOWN,
-                        error == null ? behind.behindMs() : GroupLag.UNKNOWN));
+                .handle((behind, error) -> error == null ? Optional.of(behind) : Optional.<GroupLag>empty())
+                .thenCombine(
+                        writers,
+                        (behind, counts) -> new Row(
+                                state.topic(),
+                                state.table(),
+                                state.location(),
+                                state.status(),
+                                state.reason(),
+                                state.rows(),
+                                state.committedAtMs(),
+                                behind.map(GroupLag::records).orElse(GroupLag.UNKNOWN),
+                                behind.map(GroupLag::behindMs).orElse(GroupLag.UNKNOWN),
+                                counts.getOrDefault(state.topic(), 0)));
     }
 
     private CompletableFuture<Page> one(String topic) {
@@ -120,7 +129,8 @@ record TablePages(TableTopics topics, LazyTableService running, MissingPublisher
                 .orElseThrow(() -> new FreshetException(
                         ErrorKind.MISSING, "Topic " + topic + " has no table; set table.enable=true to create one"));
         return states(List.of(table))
-                .thenCompose(states -> row(table, states.get(0)).thenCombine(details(table, states.get(0)), Page::new));
+                .thenCompose(states -> row(table, states.get(0), peers.writerCounts(List.of(table)))
+                        .thenCombine(details(table, states.get(0)), Page::new));
     }
 
     /** A table that has a problem may be unreadable, and its page must still show the reason. */

@@ -77,8 +77,9 @@ public final class TablesFeature implements Feature {
     /** Table writers read through a Kafka client, so they start only now. */
     @Override
     public void onServing() {
-        new WriterPeers(context).serve(service);
-        new TablePages(topics, service, missing, this::lag)
+        WriterPeers peers = new WriterPeers(context);
+        peers.serve(service);
+        new TablePages(topics, service, missing, peers, this::lag)
                 .addTo(context.endpoints().http());
         CatalogRights rights = new CatalogRights(topics, catalogAccess(context.config()));
         new CatalogPages(service, rights).addTo(context.endpoints().http());
