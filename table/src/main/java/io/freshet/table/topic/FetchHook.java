@@ -8,6 +8,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import org.apache.kafka.clients.ClientRequest;
 import org.apache.kafka.clients.KafkaClient;
 import org.apache.kafka.clients.RequestCompletionHandler;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Passes a consumer's Fetch responses through a {@link FetchGuard} before the consumer parses their records. Kafka has no public hook at
  * that point, so this class wraps the network client of the classic consumer by reflection.
  */
-record FetchHook(Object client, FetchGuard guard) implements InvocationHandler {
+record FetchHook(KafkaClient client, FetchGuard guard) implements InvocationHandler {
     /** Call it before the consumer's first request. */
     static void install(KafkaConsumer<?, ?> consumer, FetchGuard guard) {
         try {
@@ -30,7 +31,7 @@ record FetchHook(Object client, FetchGuard guard) implements InvocationHandler {
                     Proxy.newProxyInstance(
                             KafkaClient.class.getClassLoader(),
                             new Class<?>[] {KafkaClient.class},
-                            new FetchHook(client.get(network), guard)));
+                            new FetchHook((KafkaClient) client.get(network), guard)));
         } catch (ReflectiveOperationException e) {
             throw new FreshetException(
                     ErrorKind.INTERNAL,
@@ -47,8 +48,15 @@ record FetchHook(Object client, FetchGuard guard) implements InvocationHandler {
 
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
-        if (arguments != null && arguments[arguments.length - 1] instanceof RequestCompletionHandler handler) {
-            arguments[arguments.length - 1] = guarded(handler);
+        // Not before it is sent: the consumer casts the handlers of its unsent requests to its own class.
+        if (arguments != null && arguments[0] instanceof ClientRequest request && request.callback() != null) {
+            arguments[0] = client.newClientRequest(
+                    request.destination(),
+                    request.requestBuilder(),
+                    request.createdTimeMs(),
+                    request.expectResponse(),
+                    request.requestTimeoutMs(),
+                    guarded(request.callback()));
         }
         try {
             return method.invoke(client, arguments);
