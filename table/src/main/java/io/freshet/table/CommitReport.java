@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table;
 
+import io.freshet.table.formats.SchemaIds;
+
 /**
  * A commit that is in the table.
  *
@@ -9,8 +11,14 @@ package io.freshet.table;
  * @param gaps offsets so far without a record
  * @param deadLetters records of this commit that did not fit and went to the dead letters
  * @param skipped records of this commit that did not fit and were left out
+ * @param schemaIds of the records of this commit
  */
-public record CommitReport(long rows, long totalRows, long gaps, long deadLetters, long skipped) {
+public record CommitReport(long rows, long totalRows, long gaps, long deadLetters, long skipped, SchemaIds schemaIds) {
+    /** Of records without registered schemas. */
+    public CommitReport(long rows, long totalRows, long gaps, long deadLetters, long skipped) {
+        this(rows, totalRows, gaps, deadLetters, skipped, SchemaIds.NONE);
+    }
+
     /** Of a commit in which all records fitted. */
     public CommitReport(long rows, long totalRows, long gaps) {
         this(rows, totalRows, gaps, 0, 0);

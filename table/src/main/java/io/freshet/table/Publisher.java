@@ -265,7 +265,8 @@ public final class Publisher {
                 sum(to, PartitionProgress::rows),
                 sum(to, PartitionProgress::gaps),
                 increase(from, to, PartitionProgress::deadLetters),
-                increase(from, to, PartitionProgress::skipped)));
+                increase(from, to, PartitionProgress::skipped),
+                written.schemaIds()));
         int files = written.change().added().size() + written.change().deletes().size();
         if (files > 0) {
             listener.added(files, written.oldestTimestampMs());

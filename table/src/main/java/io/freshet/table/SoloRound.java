@@ -47,6 +47,7 @@ record SoloRound(
                     change,
                     round.finishLetters(),
                     round.oldestTimestampMs(),
+                    round.takeSchemaIds(),
                     1,
                     isLast,
                     round::discard));

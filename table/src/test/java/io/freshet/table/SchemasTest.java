@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.CodedOutputStream;
 import io.freshet.schema.client.TestRegistry;
 import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.formats.SchemaIds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
@@ -152,7 +154,9 @@ class SchemasTest {
         orders.topic.add(0, null, withId(id, avro(schema, "{\"id\": 1}")));
         registry.fail(2);
         try (Warehouse warehouse = Warehouse.create(folder)) {
-            assertThat(orders.publish(warehouse)).containsExactly(new CommitReport(1, 1, 0));
+            assertThat(orders.publish(warehouse))
+                    .containsExactly(
+                            new CommitReport(1, 1, 0, 0, 0, new SchemaIds(List.of(), List.of(Integer.toString(id)))));
             assertThat(registry.failuresLeft()).isZero();
         }
     }

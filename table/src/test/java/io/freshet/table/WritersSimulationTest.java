@@ -10,6 +10,7 @@ import io.freshet.table.batch.Round;
 import io.freshet.table.commit.ProgressChange;
 import io.freshet.table.commit.TableChange;
 import io.freshet.table.formats.Decoders;
+import io.freshet.table.formats.SchemaIds;
 import io.freshet.table.letters.DeadLetters;
 import io.freshet.table.settings.RowSettings;
 import io.freshet.table.split.WriteResult;
@@ -109,6 +110,7 @@ class WritersSimulationTest {
                 bug == Bug.DELETES_NOT_COMMITTED ? List.of() : result.keyFiles(),
                 bug == Bug.LETTERS_NOT_MERGED ? null : result.letters(),
                 result.oldestTimestampMs(),
+                SchemaIds.NONE,
                 result.ending());
     }
 
@@ -150,6 +152,7 @@ class WritersSimulationTest {
                 List.of(),
                 round.finishLetters().orElse(null),
                 null,
+                SchemaIds.NONE,
                 WriteResult.Ending.DONE);
     }
 }

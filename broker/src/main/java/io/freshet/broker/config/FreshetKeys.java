@@ -60,8 +60,8 @@ public final class FreshetKeys {
     private static final long MIB = 1L << 20;
 
     /** Definitions with defaults, limits and documentation; the reference in docs/ is generated from them. */
-    public static final ConfigDef CONFIG_DEF = CatalogKeys.addTo(CostKeys.addTo(
-                    BalanceSettings.addTo(WalKeys.addTo(HttpTokenSettings.addTo(ZoneSettings.addTo(new ConfigDef()))))))
+    public static final ConfigDef CONFIG_DEF = CatalogKeys.addTo(CostKeys.addTo(BalanceSettings.addTo(
+                    WalKeys.addTo(HttpTokenSettings.addTo(ZoneSettings.addTo(LineageKeys.addTo(new ConfigDef())))))))
             .define(
                     STORAGE_URI,
                     STRING,

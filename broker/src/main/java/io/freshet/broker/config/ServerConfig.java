@@ -87,6 +87,7 @@ public final class ServerConfig {
         checkRegistryListener();
         this.authorizer = AuthorizerSettings.of(values);
         this.tableCatalog = CatalogKeys.of(kafka);
+        LineageKeys.check(kafka);
         authorizer.ifPresent(settings -> settings.checkNodes(quorum));
         all.addAll(FileNotes.of(kafka, values));
         this.notes = List.copyOf(all);

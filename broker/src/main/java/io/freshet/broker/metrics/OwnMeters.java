@@ -220,6 +220,10 @@ final class OwnMeters {
                         freshet_table_files_total | topic | Data files and delete files added by commits
                         freshet_table_conflicts_total | topic | Commits rejected because another writer had changed the table's offsets
                         freshet_table_failures_total | topic | Failed publishing rounds; the next round resumes from the table's committed offsets
+                        freshet_table_lineage_sent_total | receiver | Lineage events that the `url` or the `topic` has accepted
+                        freshet_table_lineage_failures_total | receiver | Failed attempts to send a lineage event
+                        freshet_table_lineage_dropped_total | receiver | Lineage events that were discarded because they were rejected, their retries failed, or the queue was full
+                        freshet_table_lineage_read_failures_total | | Failed reads of table metadata for lineage events
                         """));
     }
 }

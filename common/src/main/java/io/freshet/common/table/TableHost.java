@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  * @param writerCpuPercent the share of a busy machine's CPU for writers whose tables are behind
  * @param catalog where the newest metadata of each table are remembered
  * @param external the catalog that tables are in, if it is another one; {@code catalog} then only has why tables are paused or stalled
+ * @param lineage empty if this process sends no lineage events
  * @param isWanted whether a topic is still there, and still to be this table, as of the call; may block
  * @param clients settings with which Kafka's clients reach this cluster now; they may read every topic
  * @param registry reaches the built-in schema registry for the topic of a given name
@@ -35,6 +36,7 @@ public record TableHost(
         int writerCpuPercent,
         CatalogStore catalog,
         Optional<ExternalCatalog> external,
+        Optional<LineageSettings> lineage,
         Predicate<TopicTable> isWanted,
         Supplier<Map<String, Object>> clients,
         Function<String, RegistryTransport> registry,

@@ -9,6 +9,8 @@ import io.freshet.table.commit.ProgressChange;
 import io.freshet.table.commit.TableChange;
 import io.freshet.table.formats.Converted;
 import io.freshet.table.formats.Decoders;
+import io.freshet.table.formats.SchemaIds;
+import io.freshet.table.formats.SeenSchemas;
 import io.freshet.table.formats.TypeMapping;
 import io.freshet.table.letters.DeadLetters;
 import io.freshet.table.letters.LetterFile;
@@ -58,6 +60,7 @@ public final class Round {
     private @Nullable Trial trial;
     private @Nullable LetterFile letters;
     private String firstReason = "";
+    private final SeenSchemas seenSchemas;
     private long oldestTimestampMs = Long.MAX_VALUE;
 
     /** What one partition adds. */
@@ -87,6 +90,7 @@ public final class Round {
                 && TypeMapping.of(table) != TypeMapping.V1;
         isUpsert = settings.mode() == TableMode.upsert;
         batch = new RowBatch(table, settings, decoders, commitId, from);
+        seenSchemas = decoders.seen();
         trials = () -> new Trial(table, settings, decoders);
     }
 
@@ -260,6 +264,11 @@ public final class Round {
     /** Of the records that became rows; empty if none has a timestamp. */
     public OptionalLong oldestTimestampMs() {
         return oldestTimestampMs == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(oldestTimestampMs);
+    }
+
+    /** Of the records that were decoded since the previous call. */
+    public SchemaIds takeSchemaIds() {
+        return seenSchemas.take();
     }
 
     /** Why the first dead letter did not fit; empty if there is none. */

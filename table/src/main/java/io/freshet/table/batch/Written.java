@@ -3,6 +3,7 @@ package io.freshet.table.batch;
 
 import io.freshet.table.commit.PartitionProgress;
 import io.freshet.table.commit.TableChange;
+import io.freshet.table.formats.SchemaIds;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -23,6 +24,7 @@ public record Written(
         TableChange change,
         Optional<String> letters,
         OptionalLong oldestTimestampMs,
+        SchemaIds schemaIds,
         int writers,
         boolean isLast,
         Runnable discard) {}

@@ -97,6 +97,11 @@ public record OtherNames(Map<Integer, Set<String>> byColumn, Map<Integer, String
                 && field.substring(OLD_VALUES.length()).equals(replaced.name());
     }
 
+    /** The same for any replaced column. */
+    public boolean hasOldValues(NestedField column) {
+        return fieldOf(column).startsWith(OLD_VALUES);
+    }
+
     OtherNames withExactColumn(int column) {
         return new OtherNames(byColumn, fields, column);
     }

@@ -105,7 +105,7 @@ public final class CommitStream {
     }
 
     /** The same for the table as it was last read. */
-    static Optional<StreamHead> recorded(Table table) {
+    public static Optional<StreamHead> recorded(Table table) {
         Snapshot current = table.currentSnapshot();
         if (current == null) {
             return Optional.empty();

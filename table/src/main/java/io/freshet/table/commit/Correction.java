@@ -40,7 +40,7 @@ public record Correction(
     public record Range(long from, long to, ProgressChange change) {}
 
     /** What {@code snapshot} has corrected. */
-    static Map<Integer, Range> of(Snapshot snapshot) {
+    public static Map<Integer, Range> of(Snapshot snapshot) {
         String text = snapshot.summary() == null ? null : snapshot.summary().get(CORRECTED);
         if (text == null) {
             return Map.of();

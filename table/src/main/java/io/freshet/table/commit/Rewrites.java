@@ -82,6 +82,12 @@ public final class Rewrites {
         return table.properties().keySet().stream().anyMatch(name -> name.startsWith(PREFIX));
     }
 
+    /** Whether {@code snapshot} installed a rewrite, as far as the table remembers. */
+    public static boolean isOne(Table table, Snapshot snapshot) {
+        return entries(DraftTable.operations(table).current()).stream()
+                .anyMatch(entry -> StreamHead.isOf(snapshot, entry.commitId()));
+    }
+
     /** Commits the definition that belongs to the current snapshot, if another engine has rolled the table back or forward. */
     public static void align(Table table) {
         if (exist(table)) {

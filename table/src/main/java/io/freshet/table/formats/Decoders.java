@@ -15,7 +15,12 @@ import java.util.function.Supplier;
 import org.apache.iceberg.Table;
 
 /** How keys and values of one table are read. Schemas that were seen stay known. Used by one thread. */
-public record Decoders(Decoder keys, Decoder values) {
+public record Decoders(Decoder keys, Decoder values, SeenSchemas seen) {
+    /** For decoders that use no registry. */
+    public Decoders(Decoder keys, Decoder values) {
+        this(keys, values, new SeenSchemas());
+    }
+
     /** For a table that has been published to, and therefore records its topic. */
     public static Decoders of(Table table, RowSettings settings, RegistryWaits waits) {
         String topic = TopicBinding.of(TopicBinding.metadata(table))
@@ -30,11 +35,12 @@ public record Decoders(Decoder keys, Decoder values) {
         TypeMapping mapping = TypeMapping.of(table);
         Optional<String> subject = settings.registry().subject();
         Supplier<SchemaRegistry> registry = () -> settings.registry().client(topic, waits);
-        Decoder keys = of(layout.key(), registry, Part.keys(topic), mapping);
-        Decoder values = of(layout.value(), registry, Part.values(topic, subject), mapping);
+        SeenSchemas seen = new SeenSchemas();
+        Decoder keys = of(layout.key(), registry, Part.keys(topic), mapping, seen);
+        Decoder values = of(layout.value(), registry, Part.values(topic, subject), mapping, seen);
         Envelope envelope = settings.envelope();
         if (envelope == Envelope.none) {
-            return new Decoders(keys, values);
+            return new Decoders(keys, values, seen);
         }
         // Debezium tables of the first mapping have columns that were inferred from the payload.
         boolean usesSchemas = mapping != TypeMapping.V1 || envelope != Envelope.debezium;
@@ -46,20 +52,22 @@ public record Decoders(Decoder keys, Decoder values) {
                     case debezium -> new DebeziumDecoder(payloads, isUpsert, mapping);
                     case debezium_unwrapped -> new DebeziumUnwrappedDecoder(payloads, isUpsert);
                     case connect, none -> payloads;
-                });
+                },
+                seen);
     }
 
     private static Decoder withConnectSchemas(Decoder decoder, boolean usesSchemas) {
         return decoder instanceof JsonDecoder json ? new ConnectJsonDecoder(json, usesSchemas) : decoder;
     }
 
-    private static Decoder of(ColumnFormat format, Supplier<SchemaRegistry> registry, Part part, TypeMapping mapping) {
+    private static Decoder of(
+            ColumnFormat format, Supplier<SchemaRegistry> registry, Part part, TypeMapping mapping, SeenSchemas seen) {
         return switch (format) {
             case raw, string -> new PlainDecoder(format);
             case json -> new JsonDecoder();
             case avro, protobuf, jsonschema ->
                 new RegistryDecoder(
-                        registry.get(), SchemaReaders.of(format, !part.isLatest(), part.isKey()), part, mapping);
+                        registry.get(), SchemaReaders.of(format, !part.isLatest(), part.isKey()), part, mapping, seen);
         };
     }
 }

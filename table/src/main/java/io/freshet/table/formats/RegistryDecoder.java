@@ -37,6 +37,7 @@ final class RegistryDecoder implements Decoder {
     private final SchemaReader reader;
     private final Part part;
     private final TypeMapping mapping;
+    private final SeenSchemas seen;
     private final Map<SchemaId, Schema> byId = new HashMap<>();
     private long cachedCharacters;
     private @Nullable Schema latest;
@@ -77,7 +78,8 @@ final class RegistryDecoder implements Decoder {
         }
     }
 
-    RegistryDecoder(SchemaRegistry registry, SchemaReader reader, Part part, TypeMapping mapping) {
+    RegistryDecoder(SchemaRegistry registry, SchemaReader reader, Part part, TypeMapping mapping, SeenSchemas seen) {
+        this.seen = seen;
         this.registry = registry;
         this.reader = reader;
         this.part = part;
@@ -103,6 +105,9 @@ final class RegistryDecoder implements Decoder {
         if (schema == null || (schema.registered == null && isDue(schema))) {
             schema = fetch(() -> registry.byId(id, part.subject), null);
             cache(id, schema);
+        }
+        if (schema.registered != null) { // other IDs may be arbitrary bytes of the record
+            seen.add(part.isKey(), id);
         }
         return schema.decode(Arrays.copyOfRange(bytes, id.sizeBytes(), bytes.length));
     }

@@ -12,6 +12,7 @@ import io.freshet.table.PublishSettings;
 import io.freshet.table.Stage;
 import io.freshet.table.catalog.CatalogErrors;
 import io.freshet.table.split.Writers;
+import io.freshet.table.lineage.TableActivity;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,6 +43,7 @@ final class FollowedTopic implements AutoCloseable {
     private final TableMeters meters;
     private final TableHealth health;
     private final WriterTeam team;
+    private final TableActivity activity = new TableActivity();
     private volatile boolean isStopped;
     private volatile boolean isIsolated;
     private volatile boolean holdsIsolation;
@@ -92,6 +94,10 @@ final class FollowedTopic implements AutoCloseable {
         return team.size();
     }
 
+    TableActivity activity() {
+        return activity;
+    }
+
     boolean isStopped() {
         return isStopped;
     }
@@ -129,6 +135,7 @@ final class FollowedTopic implements AutoCloseable {
             }
             meters.whole(beganNs);
             health.completed();
+            activity.caughtUp();
             isIsolated = false;
             long roundMs = TimeUnit.NANOSECONDS.toMillis(parts.clock.nanoTime() - beganNs);
             long lagMs = settings.rows().lag().toMillis();
@@ -199,6 +206,7 @@ final class FollowedTopic implements AutoCloseable {
         if (isTransient) {
             return Math.min(MAX_RETRY_MS, RETRY_MS * Math.max(1, health.failed(reason) - 1));
         }
+        activity.paused();
         health.paused(reason, error.kind() == ErrorKind.INTERNAL ? error : null);
         return error.kind() == ErrorKind.DENIED ? DENIED_MS : PAUSED_MS;
     }
@@ -212,6 +220,7 @@ final class FollowedTopic implements AutoCloseable {
     public void close() {
         stop();
         meters.close();
+        activity.ended();
     }
 
     private final class Events implements CommitListener {
@@ -224,6 +233,7 @@ final class FollowedTopic implements AutoCloseable {
         public void committed(CommitReport commit) {
             meters.committed(commit);
             health.committed();
+            activity.committed(commit);
         }
 
         @Override

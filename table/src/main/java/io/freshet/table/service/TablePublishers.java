@@ -18,6 +18,7 @@ import io.freshet.schema.RegisteredSchema;
 import io.freshet.table.catalog.CatalogErrors;
 import io.freshet.table.catalog.Warehouse;
 import io.micrometer.core.instrument.Meter;
+import io.freshet.table.lineage.Lineage;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -64,6 +65,7 @@ final class TablePublishers implements TableService {
     private final ExecutorService taskThreads;
     private final WriterTasks tasks;
     private final List<Meter> slotMeters;
+    private final Optional<Lineage> lineage;
     private final ExecutorService questions = Threads.pool("freshet-table-catalog", QUESTION_THREADS, MAX_QUESTIONS);
     private final ExecutorService upkeeps = Threads.pool("freshet-table-upkeep", 1, MAX_TOPICS);
 
@@ -111,6 +113,7 @@ final class TablePublishers implements TableService {
         parts = new FollowedTopic.Parts(writer, isolatedWriter, new Semaphore(1), brokers, host.clock());
         failing = new RoundQueue(rounds, 1, RETRY_THREADS, host.clock());
         isolated = new RoundQueue(rounds, 1, RETRY_THREADS, host.clock());
+        lineage = host.lineage().map(settings -> new Lineage(settings, host, warehouse));
         look = new TableLook(warehouse);
         indexRequests = new IndexRequests(this::onIndex, indexScans, host.clock());
         rest = new RestCatalog(warehouse, tables.clientDefaults());
@@ -136,6 +139,7 @@ final class TablePublishers implements TableService {
                 FollowedTopic added =
                         new FollowedTopic(topic, parts, new TableMeters(host.meters(), host.clock(), topic.topic()));
                 followed.put(topic.topic(), added);
+                lineage.ifPresent(events -> events.follow(topic, added.activity()));
                 begin(added);
                 maintainLater(added);
             }
@@ -310,6 +314,7 @@ final class TablePublishers implements TableService {
         }
         parts.writer().close();
         parts.isolatedWriter().close();
+        lineage.ifPresent(Lineage::close);
         tables.close();
     }
 }

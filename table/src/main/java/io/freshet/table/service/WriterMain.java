@@ -83,6 +83,7 @@ public final class WriterMain implements WriterCalls.OfWriter {
                 writerCpuPercent,
                 server,
                 Optional.ofNullable(catalog),
+                Optional.empty(),
                 server::isWanted,
                 server::clients,
                 topic -> (target, timeoutMs) -> server.readRegistry(topic, target, timeoutMs),

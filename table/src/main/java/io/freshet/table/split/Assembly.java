@@ -4,6 +4,7 @@ package io.freshet.table.split;
 import io.freshet.table.batch.Written;
 import io.freshet.table.commit.PartitionProgress;
 import io.freshet.table.commit.TableChange;
+import io.freshet.table.formats.SchemaIds;
 import io.freshet.table.letters.DeadLetters;
 import io.freshet.table.rows.KeyHashes;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ final class Assembly {
     private final List<String> letters = new ArrayList<>();
     private final LongStream.Builder timestampsMs = LongStream.builder();
     private KeyHashes keys = KeyHashes.NONE;
+    private SchemaIds schemaIds = SchemaIds.NONE;
     private int writerCount;
 
     /** Why a result is not a part of the commit. */
@@ -66,6 +68,7 @@ final class Assembly {
             return Optional.of(Rejection.SHARED_KEY);
         }
         keys = keys.plus(newKeys);
+        schemaIds = schemaIds.plus(result.schemaIds());
         dataFiles.addAll(newData);
         keyFiles.addAll(newKeyFiles);
         Optional.ofNullable(result.letters()).ifPresent(letters::add);
@@ -110,6 +113,7 @@ final class Assembly {
                 change,
                 merged,
                 oldestMs,
+                schemaIds,
                 writerCount,
                 isLast,
                 () -> delete(dataFiles, keyFiles, merged));

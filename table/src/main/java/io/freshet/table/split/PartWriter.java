@@ -155,6 +155,7 @@ public final class PartWriter {
                 json(change.deletes()),
                 round.finishLetters().orElse(null),
                 oldestMs.isPresent() ? oldestMs.getAsLong() : null,
+                round.takeSchemaIds(),
                 ending);
     }
 

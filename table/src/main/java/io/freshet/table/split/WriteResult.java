@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.split;
 
+import io.freshet.table.formats.SchemaIds;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public record WriteResult(
         List<String> keyFiles,
         @Nullable String letters,
         @Nullable Long oldestTimestampMs,
+        SchemaIds schemaIds,
         Ending ending) {
     public WriteResult {
         parts = Map.copyOf(parts);

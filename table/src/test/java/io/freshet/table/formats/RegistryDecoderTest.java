@@ -46,7 +46,8 @@ class RegistryDecoderTest {
                 new SchemaRegistry(RegistryAddress.parse(registry.url()), () -> true),
                 SchemaReaders.of(format, !part.isLatest(), part.isKey()),
                 part,
-                TypeMapping.V2);
+                TypeMapping.V2,
+                new SeenSchemas());
     }
 
     private static byte[] guid(UUID guid, byte... rest) {

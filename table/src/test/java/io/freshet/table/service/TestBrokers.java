@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.table.TableCluster;
 import io.freshet.common.table.TopicTable;
+import io.freshet.table.formats.SchemaIds;
 import io.freshet.table.split.WriteResult;
 import io.freshet.table.split.WriteTask;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ final class TestBrokers {
     private WriteResult write(TopicTable topic, WriteTask task, BooleanSupplier mustFinish) {
         finished.add(mustFinish.getAsBoolean());
         return new WriteResult(
-                task.id(), task.basis(), Map.of(), files, List.of(), null, null, WriteResult.Ending.DONE);
+                task.id(), task.basis(), Map.of(), files, List.of(), null, null, SchemaIds.NONE, WriteResult.Ending.DONE);
     }
 
     private final class Member implements TableCluster {

@@ -2,6 +2,7 @@
 package io.freshet.broker.table;
 
 import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.LineageKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.feature.TopicRegistry;
@@ -9,6 +10,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
+import io.freshet.common.table.LineageSettings;
 import io.freshet.common.table.TableEngine;
 import io.freshet.common.table.TableEngines;
 import io.freshet.common.table.TableHost;
@@ -39,6 +41,7 @@ final class LazyTableService implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     private final FeatureContext context;
+    private final Optional<LineageSettings> lineage;
     private final ExecutorService starter = Threads.pool("freshet-table-start", 1, MAX_QUEUED_CALLS);
 
     /** Confined to the starter's thread. */
@@ -49,6 +52,7 @@ final class LazyTableService implements AutoCloseable {
 
     LazyTableService(FeatureContext context) {
         this.context = context;
+        this.lineage = LineageKeys.of(context.config().kafka());
     }
 
     /** Calls the service, after starting it if necessary. Does not block. */
@@ -142,6 +146,7 @@ final class LazyTableService implements AutoCloseable {
                 config.kafka().getInt(FreshetKeys.TABLE_WRITER_CPU_PERCENT),
                 new QuorumCatalogStore(context.metadata()),
                 config.tableCatalog(),
+                lineage,
                 this::isWanted,
                 context.cluster().clientSettings(),
                 topic -> TopicRegistry.of(context, topic),
