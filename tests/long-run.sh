@@ -42,7 +42,7 @@ run_fuzz() {
 run_kills() {
   # The tests keep every acknowledged record's position in memory. Servers run with the JVM options of a release.
   mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
-    -Dit.test=KillNineST,WalLanesST,TablesST,WriterKillsST -Dfreshet.kill.rounds="$kills" -Dfreshet.table.kills="$kills" \
+    -Dit.test=KillNineST,WalLanesST,TablesST,WriterKillsST,TableEnginesST -Dfreshet.kill.rounds="$kills" -Dfreshet.table.kills="$kills" \
     -Dtest.forks=1 -Dtest.jit= -Dtest.heap=12g
 }
 

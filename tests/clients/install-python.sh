@@ -3,6 +3,7 @@
 #
 #   python      kafka-python, and confluent-kafka (librdkafka) with its Avro serializer; the default
 #   pyiceberg   PyIceberg, which is large and only needed by PyIcebergST
+#   engines     PyIceberg, Polars and DuckDB, for TableEnginesST
 #   serializers confluent-kafka with all its serializers, and pytest, for tests/registry/run.sh
 set -euo pipefail
 prefix=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)/target/${1:-python}
@@ -10,8 +11,9 @@ confluent=(python=3.12 python-confluent-kafka=2.14.0 attrs authlib cachetools ce
 case ${1:-python} in
   python) packages=("${confluent[@]}" kafka-python=2.3.0 python-gssapi) ;;
   pyiceberg) packages=(python=3.13 pyiceberg=0.11.1 pyarrow) ;;
+  engines) packages=(python=3.13 pyiceberg=0.11.1 pyarrow polars=1.44.2 python-duckdb=1.5.1 pytz) ;;
   serializers) packages=("${confluent[@]}" googleapis-common-protos jsonschema orjson protobuf pytest pytest-asyncio pytest-timeout) ;;
-  *) echo "Usage: $0 [python|pyiceberg|serializers]" >&2; exit 2 ;;
+  *) echo "Usage: $0 [python|pyiceberg|engines|serializers]" >&2; exit 2 ;;
 esac
 installed=$prefix/freshet-packages.txt
 [ -x "$prefix/bin/python" ] && [ "$(cat "$installed" 2>/dev/null)" = "${packages[*]}" ] && exit 0

@@ -162,7 +162,7 @@ public final class FreshetProcess implements AutoCloseable {
     }
 
     /** False for one that has ended, even if nobody has collected its exit code. */
-    static boolean isTableWriter(ProcessHandle process) {
+    public static boolean isTableWriter(ProcessHandle process) {
         return process.info().commandLine().orElse("").endsWith(WriterMain.class.getName());
     }
 

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,6 +21,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,10 +42,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** PyIceberg, which shares no code with Iceberg's Java library, reads a broker's tables through its catalog. */
 @Slow.Tables
-@LongRun
 @Timeout(900)
 class PyIcebergST {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Path PYTHON =
+            Path.of("target", "pyiceberg", "bin", "python").toAbsolutePath();
     private static final String SCHEMA = """
             {"type": "record", "name": "All", "fields": [
               {"name": "flag", "type": "boolean"}, {"name": "small", "type": "int"}, {"name": "large", "type": "long"},
@@ -67,15 +70,48 @@ class PyIcebergST {
     @TempDir
     Path folder;
 
+    private SmallServer startServer() throws Exception {
+        return SmallServer.start(
+                folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"));
+    }
+
+    /** Format 2 has position deletes, and format 3 deletion vectors. */
     @Test
+    void readsUpsertTablesWithoutMaintenance() throws Exception {
+        assumeTrue(
+                Files.isExecutable(PYTHON),
+                "PyIceberg is not installed: run tests/clients/install-python.sh pyiceberg");
+        try (SmallServer server = startServer();
+                KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
+            for (String version : List.of("2", "3")) {
+                Topic topic = new Topic(
+                        server,
+                        producer,
+                        "v" + version,
+                        "json",
+                        Map.of("table.mode", "upsert", "table.format.version", version, "table.partition.by", "n"));
+                topic.send("moved", "{\"n\": 1}");
+                topic.send("kept", "{\"n\": 1}");
+                topic.publish("deleted", "{\"n\": 1}");
+                topic.publish("moved", "{\"n\": 2}");
+                topic.publishBytes("deleted", null);
+            }
+
+            assertThat(read(server, "v2", "v3")).isEqualTo(parse("""
+                    row v2 1 {"_key": "kept", "n": 1}
+                    row v2 3 {"_key": "moved", "n": 2}
+                    row v3 1 {"_key": "kept", "n": 1}
+                    row v3 3 {"_key": "moved", "n": 2}
+                    """));
+        }
+    }
+
+    @Test
+    @LongRun
     void readsEachKindOfTable() throws Exception {
         ForeignClients.run(ForeignClients.SCRIPTS.resolve("install-python.sh").toString(), "pyiceberg");
         HttpServer registry = registry();
-        try (SmallServer server = SmallServer.start(
-                        folder.resolve("data"),
-                        0,
-                        WalDevices.ofThisMachine(),
-                        Map.of("table.writer.process", "false"));
+        try (SmallServer server = startServer();
                 KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
             Topic plain = new Topic(server, producer, "plain", "string", Map.of());
             plain.publish("k", "first");
@@ -121,7 +157,7 @@ class PyIcebergST {
 
     private static Map<String, JsonNode> read(SmallServer server, String... tables) throws Exception {
         List<String> command = new ArrayList<>(List.of(
-                Path.of("target", "pyiceberg", "bin", "python").toAbsolutePath().toString(),
+                PYTHON.toString(),
                 ForeignClients.SCRIPTS.resolve("read_iceberg.py").toString(),
                 "http://" + server.http() + "/iceberg"));
         command.addAll(List.of(tables));
@@ -141,7 +177,7 @@ class PyIcebergST {
         return rows;
     }
 
-    /** A topic whose table gets a commit for each record. */
+    /** A topic whose table gets a commit for each published record. */
     private static final class Topic {
         private final SmallServer server;
         private final KafkaProducer<byte[], byte[]> producer;
@@ -161,6 +197,11 @@ class PyIcebergST {
             settings.putAll(Map.of("table.enable", "true", "table.lag.ms", "500", "table.key.format", "string"));
             settings.put("table.value.format", format);
             new Clients(server.bootstrap()).createTopic(name, 1, settings);
+        }
+
+        /** Does not wait for a commit. */
+        void send(String key, String value) {
+            producer.send(new ProducerRecord<>(name, 0, key.getBytes(UTF_8), value.getBytes(UTF_8)));
         }
 
         void publish(@Nullable String key, String value) throws Exception {

@@ -260,6 +260,11 @@ public final class Cluster implements AutoCloseable {
         return nodes.get(id - 1);
     }
 
+    /** Empty if the node does not run. */
+    public Optional<ProcessHandle> process(int id) {
+        return node(id).find();
+    }
+
     /** Starts a node that does not run, without waiting until it serves. */
     public void start(int id) {
         node(id).start();

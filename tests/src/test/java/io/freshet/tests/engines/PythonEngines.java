@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.engines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.freshet.tests.Command;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The engines of {@code tests/clients/dump_iceberg.py}. */
+final class PythonEngines {
+    static final List<String> NAMES = List.of("pyiceberg", "polars", "duckdb");
+
+    private PythonEngines() {}
+
+    static void install() throws IOException, InterruptedException {
+        run(path("clients/install-python.sh"), "engines");
+    }
+
+    /** Returns the rows as JSON. */
+    static List<String> read(String engine, String catalogUri, String table, long snapshotId)
+            throws IOException, InterruptedException {
+        String python = path("target/engines/bin/python");
+        return run(python, path("clients/dump_iceberg.py"), catalogUri, engine, table, Long.toString(snapshotId))
+                .lines()
+                .toList();
+    }
+
+    private static String path(String relative) {
+        return Path.of(relative).toAbsolutePath().toString();
+    }
+
+    private static String run(String... words) throws IOException, InterruptedException {
+        Command command = Command.exec(900, Map.of(), List.of(words));
+        assertThat(command.code())
+                .as("%s: %s", List.of(words), command.errors())
+                .isZero();
+        return command.output();
+    }
+}
