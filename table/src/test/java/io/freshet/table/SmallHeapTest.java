@@ -62,7 +62,6 @@ class SmallHeapTest {
         private ManyTables() {}
 
         public static void main(String[] arguments) throws Exception {
-            WriterMemory.divideAmong(SLOTS);
             PublishedTopic orders = new PublishedTopic("string", "json");
             orders.settings.put("table.mode", "upsert");
             orders.settings.put("table.partition.by", "bucket(4, id)");
@@ -73,6 +72,7 @@ class SmallHeapTest {
             }
             List<Callable<String>> tables = IntStream.range(0, TABLES)
                     .<Callable<String>>mapToObj(i -> () -> {
+                        WriterMemory.divideAmong(SLOTS);
                         try (Warehouse warehouse = Warehouse.create(Path.of(arguments[0] + i))) {
                             assertThat(orders.publish(warehouse)).allMatch(commit -> commit.rows() <= 200);
                             return orders.table(warehouse)

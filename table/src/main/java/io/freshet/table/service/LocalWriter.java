@@ -39,7 +39,6 @@ final class LocalWriter implements TableWriter {
         this.logs = new LogPool(host.clients(), 2 * host.writerSlots());
         this.governor = new CpuGovernor(host.writerCpuPercent(), host.clock());
         this.pacing = new RoundPacing(governor, host.clock());
-        WriterMemory.divideAmong(host.writerSlots());
         this.upkeep = new Upkeep(host.clock(), host.randomness(), UPKEEP);
         this.indexes = KeyIndexes.in(host.scratch().resolve("keys"), host.clock());
     }
@@ -73,6 +72,7 @@ final class LocalWriter implements TableWriter {
     }
 
     private <T> T withLog(TopicTable topic, Function<ConsumerLog, T> work) {
+        WriterMemory.divideAmong(host.writerSlots());
         ConsumerLog log = logs.take(topic.topic());
         boolean isIntact = false;
         try {
@@ -91,6 +91,7 @@ final class LocalWriter implements TableWriter {
     @Override
     public void maintain(TopicTable topic) {
         indexes.cleanUp();
+        WriterMemory.divideAmong(host.writerSlots());
         governor.runMaintenance(() -> Tables.maintain(
                 warehouse.forTopic(topic), TopicSettings.of(topic).table(), upkeep));
     }
