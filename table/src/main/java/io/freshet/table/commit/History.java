@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.iceberg.ExpireSnapshots;
+import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,15 @@ public final class History {
         if (times.size() > MAX_SNAPSHOTS) {
             times.sort(Comparator.reverseOrder());
             expiry.expireOlderThan(times.get(MAX_SNAPSHOTS - 1));
+        }
+        if (TableUtil.formatVersion(table) >= 3) {
+            // Iceberg deletes a Puffin file as soon as one of its deletion vectors has expired, although others may be
+            // live. Orphan removal deletes it when none is.
+            expiry.deleteWith(location -> {
+                if (FileFormat.fromFileName(location) != FileFormat.PUFFIN) {
+                    table.io().deleteFile(location);
+                }
+            });
         }
         expiry.commit();
     }
