@@ -66,7 +66,15 @@ final class TestBrokers {
     private WriteResult write(TopicTable topic, WriteTask task, BooleanSupplier mustFinish) {
         finished.add(mustFinish.getAsBoolean());
         return new WriteResult(
-                task.id(), task.basis(), Map.of(), files, List.of(), null, null, SchemaIds.NONE, WriteResult.Ending.DONE);
+                task.id(),
+                task.basis(),
+                Map.of(),
+                files,
+                List.of(),
+                null,
+                null,
+                SchemaIds.NONE,
+                WriteResult.Ending.DONE);
     }
 
     private final class Member implements TableCluster {
