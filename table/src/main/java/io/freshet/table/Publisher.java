@@ -19,6 +19,7 @@ import io.freshet.table.commit.TablePosition;
 import io.freshet.table.commit.TableTraits;
 import io.freshet.table.formats.Decoders;
 import io.freshet.table.formats.TypeMapping;
+import io.freshet.table.index.DeleteMode;
 import io.freshet.table.letters.DeadLetters;
 import io.freshet.table.letters.LetterTable;
 import io.freshet.table.rows.KeyColumns;
@@ -132,8 +133,11 @@ public final class Publisher {
                 }
                 Map<Integer, OffsetRange> ranges = log.ranges();
                 Map<Integer, PartitionProgress> from = start.seek(position, ranges);
-                if (hasBacklog(from, ranges) && !parts.indexes().update(table, isStopped, listener::indexing)) {
-                    return;
+                if (DeleteMode.of(table) == DeleteMode.positions && hasBacklog(from, ranges)) {
+                    listener.entered(Stage.INDEXING);
+                    if (!parts.indexes().update(table, isStopped, listener::indexing)) {
+                        return;
+                    }
                 }
                 long beganNanos = clock.nanoTime();
                 listener.entered(Stage.READING);

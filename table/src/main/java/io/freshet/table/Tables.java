@@ -49,18 +49,23 @@ public final class Tables {
      * Publishes a topic until {@code isStopped}; see {@link Publisher#run}.
      *
      * @param folder a local warehouse, made if it is new
+     * @param indexDirectory keeps key indexes between calls
      * @param client settings of Kafka's clients: servers and how to log in
      */
     public static void publish(
             Path folder,
+            Optional<Path> indexDirectory,
             PublishSettings settings,
             Map<String, ?> client,
             BooleanSupplier isStopped,
             CommitListener listener) {
         try (TopicLog log = ConsumerLog.open(settings.topic(), client)) {
             log.identity();
-            try (Warehouse warehouse = Warehouse.create(folder)) {
-                publish(warehouse, log, settings, isStopped, listener);
+            try (Warehouse warehouse = Warehouse.create(folder);
+                    KeyIndexes indexes = indexDirectory
+                            .map(directory -> KeyIndexes.in(directory, Clock.system()))
+                            .orElseGet(KeyIndexes::temporary)) {
+                publish(warehouse, log, settings, new PublisherParts(Writers.NONE, indexes), isStopped, listener);
             }
         }
     }

@@ -219,6 +219,11 @@ final class OwnMeters {
                         freshet_table_commits_total | topic | Commits that added rows or skipped offset gaps
                         freshet_table_files_total | topic | Data files and delete files added by commits
                         freshet_table_conflicts_total | topic | Commits rejected because another writer had changed the table's offsets
+                        freshet_table_index_keys | topic | Live keys in the key index of an upsert table
+                        freshet_table_index_bytes | topic | Size of the key index, on disk and in write buffers
+                        freshet_table_index_rebuilds_total | topic | Rebuilds of the key index from the whole table, for example after the table moved to this broker
+                        freshet_table_index_rows_read_total | topic | Rows of data files that the key index has read: those of commits, compactions and rebuilds
+                        freshet_table_index_rows_remaining | topic | Rows that the key index has to read before the table continues
                         freshet_table_failures_total | topic | Failed publishing rounds; the next round resumes from the table's committed offsets
                         freshet_table_lineage_sent_total | receiver | Lineage events that the `url` or the `topic` has accepted
                         freshet_table_lineage_failures_total | receiver | Failed attempts to send a lineage event

@@ -2,11 +2,14 @@
 package io.freshet.cli.table;
 
 import io.freshet.cli.output.Printing;
+import io.freshet.table.CommitListener;
 import io.freshet.table.CommitReport;
 import io.freshet.table.PublishSettings;
 import io.freshet.table.Tables;
 import io.freshet.table.catalog.TableName;
+import io.freshet.table.index.IndexProgress;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -58,6 +61,14 @@ final class PublishCommand implements Callable<Integer> {
             description = "Continue even if unpublished records have been deleted from the topic.")
     boolean acceptLoss;
 
+    @Option(
+            names = "--index-dir",
+            paramLabel = "DIR",
+            description = "The directory that keeps the key index of an upsert table between runs. Without it, each run"
+                    + " builds the index in a temporary directory.")
+    @Nullable
+    Path indexDirectory;
+
     private long added;
 
     @SuppressWarnings("NullAway.Init")
@@ -75,7 +86,13 @@ final class PublishCommand implements Callable<Integer> {
         try (StopSignal stop = StopSignal.listen()) {
             print.progress("Publishing " + source.topic + " to table " + name + " in " + warehouse
                     + (untilCaughtUp ? "" : "; press Ctrl-C to stop"));
-            Tables.publish(warehouse, settings, source.settings(), stop::isGiven, this::tell);
+            Tables.publish(
+                    warehouse,
+                    Optional.ofNullable(indexDirectory),
+                    settings,
+                    source.settings(),
+                    stop::isGiven,
+                    new Events());
             print.text("%d rows added to %s", added, name);
             print.json(new Summary(source.topic, name.toString(), added));
         }
@@ -84,6 +101,24 @@ final class PublishCommand implements Callable<Integer> {
 
     private TableName tableName() {
         return table == null ? TableName.ofTopic(source.topic) : TableName.parse(table);
+    }
+
+    private final class Events implements CommitListener {
+        private long reportedTenths = -1;
+
+        @Override
+        public void committed(CommitReport commit) {
+            tell(commit);
+        }
+
+        @Override
+        public void indexing(IndexProgress progress) {
+            long tenths = progress.remainingRows() == 0 ? -1 : 10 * progress.indexedRows() / progress.totalRows();
+            if (progress.isRebuild() && tenths > reportedTenths) {
+                print.progress("The key index is being " + progress.activity());
+            }
+            reportedTenths = tenths;
+        }
     }
 
     private void tell(CommitReport commit) {

@@ -13,12 +13,25 @@ import java.time.temporal.ChronoUnit;
 public record TableProblem(boolean isPaused, String reason) {
     private static final int MAX_CAUSE_LENGTH = 2_000;
 
+    /** Stored like a stall, so that brokers of earlier releases show the reason too. */
+    private static final String INDEXING = "The key index is being ";
+
     public static TableProblem paused(String cause, long sinceMs) {
         return new TableProblem(true, reason(cause, sinceMs));
     }
 
     public static TableProblem stalled(String cause, long sinceMs) {
         return new TableProblem(false, reason(cause, sinceMs));
+    }
+
+    /** @param activity completes the sentence "The key index is being" */
+    public static TableProblem indexing(String activity, long sinceMs) {
+        return stalled(INDEXING + activity + ". Publishing continues afterward", sinceMs);
+    }
+
+    /** Whether an upsert table only waits for its key index, which makes progress. */
+    public boolean waitsForIndex() {
+        return !isPaused && reason.startsWith(INDEXING);
     }
 
     /** A reason is stored as UTF-8 and compared, so it must not contain half of a surrogate pair. */
@@ -33,6 +46,6 @@ public record TableProblem(boolean isPaused, String reason) {
 
     /** The value of {@link TableState#status}. */
     public String status() {
-        return isPaused ? "paused" : "stalled";
+        return isPaused ? "paused" : waitsForIndex() ? "indexing" : "stalled";
     }
 }

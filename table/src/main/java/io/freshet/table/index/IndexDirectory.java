@@ -8,13 +8,16 @@ import io.freshet.common.runtime.Randomness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
@@ -32,6 +35,9 @@ final class IndexDirectory {
     static final Duration RETENTION = Duration.ofDays(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(IndexDirectory.class);
+
+    /** The root may have other content, which must not be deleted. */
+    private static final Pattern NAME = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}(-draft)?");
 
     private final Path root;
     private final long reserveBytes;
@@ -70,13 +76,24 @@ final class IndexDirectory {
     IndexStore create(String name, IndexMemory memory) {
         Path directory = root.resolve(name).resolve(randomness.nextUuid().toString());
         try {
-            Files.createDirectories(root);
+            createRoot();
             requireSpace();
             Files.createDirectories(directory);
             return IndexStore.open(directory, memory, true);
         } catch (IOException | RocksDBException e) {
             delete(directory);
             throw unusable(e);
+        }
+    }
+
+    /** Keys are user data, and a temporary directory is shared with other users. */
+    private void createRoot() throws IOException {
+        if (Files.isDirectory(root)) {
+            return;
+        }
+        Files.createDirectories(root);
+        if (root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
         }
     }
 
@@ -174,7 +191,9 @@ final class IndexDirectory {
             return List.of();
         }
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.filter(Files::isDirectory)
+            return entries.filter(path -> Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))
+                    .filter(path ->
+                            NAME.matcher(String.valueOf(path.getFileName())).matches())
                     .map(path -> Map.entry(path, -path.toFile().lastModified()))
                     .sorted(Map.Entry.comparingByValue())
                     .map(Map.Entry::getKey)

@@ -22,16 +22,16 @@ public record IndexProgress(
         long totalRows,
         long liveRows,
         long sizeBytes) {
-    public boolean isComplete() {
-        return indexedRows >= totalRows;
+    public long remainingRows() {
+        return totalRows - indexedRows;
     }
 
-    /** Completes the sentence "The publisher is". */
+    /** Completes the sentence "The key index is being". */
     public String activity() {
         return String.format(
                 Locale.ROOT,
-                "%s the key index: %,d of %,d rows (%d%%)",
-                isRebuild ? "rebuilding" : "updating",
+                "%s: %,d of %,d rows (%d%%)",
+                isRebuild ? "rebuilt" : "updated",
                 indexedRows,
                 totalRows,
                 totalRows == 0 ? 100 : 100 * indexedRows / totalRows);

@@ -92,6 +92,8 @@ final class KeyIndex {
         Progress progress = new Progress(listener, header.isRebuild() && !wasRebuilding);
         if (progress.isFirst) {
             LOG.info("Rebuilding the key index of {} from {} rows", table.name(), progress.totalRows);
+        }
+        if (progress.totalRows - progress.indexedRows > ROWS_PER_REPORT) {
             progress.report();
         }
         for (DataFile file : keys.exists() ? snapshotFiles.data().values() : List.<DataFile>of()) {

@@ -36,6 +36,7 @@ public final class KeyIndexes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KeyIndexes.class);
 
     private static final long RESERVE_BYTES = 256L << 20;
+    private static final int MAX_OPEN = 32;
 
     /** A scan waits so long for a commit to end, because the index is between two snapshots for a part of it. */
     private static final long SCAN_WAIT_SECONDS = 10;
@@ -58,7 +59,7 @@ public final class KeyIndexes implements AutoCloseable {
 
     KeyIndexes(Path root, boolean isTemporary, long reserveBytes, Clock clock, Randomness randomness) {
         directory = new IndexDirectory(root, reserveBytes, clock, randomness);
-        open = new OpenIndexes(directory, isTemporary, clock);
+        open = new OpenIndexes(directory, isTemporary, MAX_OPEN, clock);
         this.randomness = randomness;
     }
 

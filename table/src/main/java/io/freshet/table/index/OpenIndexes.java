@@ -19,17 +19,15 @@ import org.slf4j.LoggerFactory;
 final class OpenIndexes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenIndexes.class);
 
-    /** Indexes that are in use may exceed it. */
-    private static final int MAX_OPEN = 32;
-
     private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
 
     private final IndexDirectory directory;
     private final boolean isTemporary;
+    private final int maxOpen;
     private final Clock clock;
 
     /** The least recently used first. */
-    private final Map<String, Open> open = new LinkedHashMap<>(MAX_OPEN, 0.75f, true);
+    private final Map<String, Open> open = new LinkedHashMap<>(16, 0.75f, true);
 
     private @Nullable IndexMemory memory;
 
@@ -75,9 +73,11 @@ final class OpenIndexes implements AutoCloseable {
         }
     }
 
-    OpenIndexes(IndexDirectory directory, boolean isTemporary, Clock clock) {
+    /** @param maxOpen may be exceeded by indexes that are in use */
+    OpenIndexes(IndexDirectory directory, boolean isTemporary, int maxOpen, Clock clock) {
         this.directory = directory;
         this.isTemporary = isTemporary;
+        this.maxOpen = maxOpen;
         this.clock = clock;
     }
 
@@ -123,7 +123,7 @@ final class OpenIndexes implements AutoCloseable {
         closeIfUnused(index);
         open.values().stream()
                 .filter(one -> one.users == 0)
-                .limit(Math.max(0, open.size() - MAX_OPEN))
+                .limit(Math.max(0, open.size() - maxOpen))
                 .toList()
                 .forEach(one -> remove(one, false));
     }

@@ -11,6 +11,7 @@ import io.freshet.table.CommitReport;
 import io.freshet.table.PublishSettings;
 import io.freshet.table.Stage;
 import io.freshet.table.catalog.CatalogErrors;
+import io.freshet.table.index.IndexProgress;
 import io.freshet.table.lineage.TableActivity;
 import io.freshet.table.split.Writers;
 import java.time.Duration;
@@ -173,7 +174,9 @@ final class FollowedTopic implements AutoCloseable {
         Optional<TableProblem> problem = health.problem();
         boolean isPaused =
                 isPausedByOperator() || problem.filter(TableProblem::isPaused).isPresent();
-        meters.status(isPaused, !isPaused && problem.isPresent());
+        meters.status(
+                isPaused,
+                !isPaused && problem.filter(known -> !known.waitsForIndex()).isPresent());
     }
 
     /** Compacts files, expires snapshots and deletes orphan files. Rounds continue in the meantime. */
@@ -239,6 +242,12 @@ final class FollowedTopic implements AutoCloseable {
         @Override
         public void added(int files, OptionalLong oldestTimestampMs) {
             meters.added(files, oldestTimestampMs);
+        }
+
+        @Override
+        public void indexing(IndexProgress progress) {
+            meters.indexing(progress);
+            health.indexing(progress);
         }
 
         @Override

@@ -4,6 +4,7 @@ package io.freshet.table.service;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.table.TableProblem;
 import io.freshet.table.Stage;
+import io.freshet.table.index.IndexProgress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -75,6 +76,18 @@ final class TableHealth {
         stageNanos = clock.nanoTime();
     }
 
+    /** The time of a long update of the key index does not make a commit overdue, as long as the update makes progress. */
+    synchronized void indexing(IndexProgress progress) {
+        boolean wasIndexing = problem != null && problem.waitsForIndex();
+        if (progress.remainingRows() == 0 && !wasIndexing) {
+            return;
+        }
+        stageNanos = clock.nanoTime();
+        due = new Moment(stageNanos, due().wallMs);
+        hasAdvanced = true;
+        problem = progress.remainingRows() == 0 ? null : TableProblem.indexing(progress.activity(), due.wallMs);
+    }
+
     synchronized void committed() {
         if (problem != null) {
             LOG.info("Resumed the table for topic {}", topic);
@@ -138,7 +151,7 @@ final class TableHealth {
     }
 
     private void set(TableProblem next, @Nullable Throwable bug) {
-        boolean isNew = problem == null || problem.isPaused() != next.isPaused();
+        boolean isNew = problem == null || !problem.status().equals(next.status());
         problem = next;
         if (isNew || warnedNanos == null || (!next.isPaused() && clock.nanoTime() - warnedNanos >= WARNING_NANOS)) {
             warnedNanos = clock.nanoTime();

@@ -4,6 +4,7 @@ package io.freshet.table.service;
 import io.freshet.common.runtime.Clock;
 import io.freshet.table.CommitListener;
 import io.freshet.table.CommitReport;
+import io.freshet.table.index.IndexProgress;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -33,6 +34,7 @@ final class TableMeters implements CommitListener, AutoCloseable {
     private final Timer appendToVisible;
     private final Timer eventToVisible;
     private final List<Meter> all;
+    private final IndexMeters index;
     private final WriterMeters writers;
     private volatile long wholeUpToNs;
     private volatile boolean isPaused;
@@ -43,6 +45,7 @@ final class TableMeters implements CommitListener, AutoCloseable {
         this.clock = clock;
         this.wholeUpToNs = clock.nanoTime();
         Tags tags = Tags.of("topic", topic);
+        index = new IndexMeters(registry, tags);
         writers = new WriterMeters(registry, tags);
         rows = counter("freshet.table.rows", "Rows committed", tags);
         commits = counter("freshet.table.commits", "Commits that added rows or skipped offset gaps", tags);
@@ -115,6 +118,11 @@ final class TableMeters implements CommitListener, AutoCloseable {
     }
 
     @Override
+    public void indexing(IndexProgress progress) {
+        index.record(progress);
+    }
+
+    @Override
     public void conflicted() {
         conflicts.increment();
     }
@@ -135,6 +143,7 @@ final class TableMeters implements CommitListener, AutoCloseable {
     @Override
     public void close() {
         all.forEach(registry::remove);
+        index.close();
         writers.close();
     }
 }

@@ -9,6 +9,7 @@ import io.freshet.common.table.IndexStatus;
 import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitReport;
 import io.freshet.table.Stage;
+import io.freshet.table.index.IndexProgress;
 import io.freshet.table.process.CounterRelay;
 import io.freshet.table.split.WriteResult;
 import io.freshet.table.split.WriteTask;
@@ -62,6 +63,8 @@ public final class WriterCalls {
         void added(long round, int files, @Nullable Long oldestTimestampMs);
 
         void conflicted(long round);
+
+        void indexing(long round, IndexProgress progress);
 
         void entered(long round, Stage stage);
 

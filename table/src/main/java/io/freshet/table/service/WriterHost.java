@@ -10,6 +10,7 @@ import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitListener;
 import io.freshet.table.CommitReport;
 import io.freshet.table.Stage;
+import io.freshet.table.index.IndexProgress;
 import io.freshet.table.process.CounterRelay;
 import io.freshet.table.split.WriteResult;
 import io.freshet.table.split.WriteTask;
@@ -117,6 +118,11 @@ final class WriterHost implements WriterCalls.OfServer {
         find(round)
                 .listener
                 .added(files, oldestTimestampMs == null ? OptionalLong.empty() : OptionalLong.of(oldestTimestampMs));
+    }
+
+    @Override
+    public void indexing(long round, IndexProgress progress) {
+        find(round).listener.indexing(progress);
     }
 
     @Override

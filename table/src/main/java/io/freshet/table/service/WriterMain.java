@@ -14,6 +14,7 @@ import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitListener;
 import io.freshet.table.CommitReport;
 import io.freshet.table.Stage;
+import io.freshet.table.index.IndexProgress;
 import io.freshet.table.process.CounterRelay;
 import io.freshet.table.process.PipeCalls;
 import io.freshet.table.split.WriteResult;
@@ -154,6 +155,11 @@ public final class WriterMain implements WriterCalls.OfWriter {
         @Override
         public void added(int files, OptionalLong oldestTimestampMs) {
             server.added(number, files, oldestTimestampMs.isPresent() ? oldestTimestampMs.getAsLong() : null);
+        }
+
+        @Override
+        public void indexing(IndexProgress progress) {
+            server.indexing(number, progress);
         }
 
         @Override

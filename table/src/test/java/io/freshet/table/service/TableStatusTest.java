@@ -3,6 +3,7 @@ package io.freshet.table.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.table.TableProblems;
@@ -13,6 +14,7 @@ import io.freshet.table.CommitReport;
 import io.freshet.table.Stage;
 import io.freshet.table.catalog.FaultyWarehouse;
 import io.freshet.table.catalog.MemoryCatalogStore;
+import io.freshet.table.index.IndexProgress;
 import io.freshet.table.split.WriteResult;
 import io.freshet.table.split.WriteTask;
 import io.freshet.table.split.Writers;
@@ -126,6 +128,40 @@ class TableStatusTest {
         round(listener -> {});
         assertThat(status()).isEqualTo("new");
         assertThat(gauge("stalled")).isZero();
+    }
+
+    /** As it arrives from the writer process. */
+    private static IndexProgress rebuilt(long rows) {
+        ObjectMapper json = new ObjectMapper();
+        IndexProgress progress = new IndexProgress(true, rows == 0, rows == 0 ? 0 : 1_000, rows, 5_000, 4_000, 77);
+        return json.convertValue(json.valueToTree(progress), IndexProgress.class);
+    }
+
+    @Test
+    void aRebuildOfTheKeyIndexIsNoStallWhileItMakesProgress() {
+        round(listener -> {
+            listener.entered(Stage.INDEXING);
+            for (int rows = 0; rows < 5_000; rows += 1_000) {
+                listener.indexing(rebuilt(rows));
+                clock.advanceSeconds(59);
+                assertThat(status()).startsWith("indexing The key index is being rebuilt");
+            }
+            assertThat(status()).contains("4,000 of 5,000 rows (80%)", "since 1970-01-01T00:00:00Z");
+            assertThat(gauge("stalled")).isZero();
+            assertThat(gauge("index.rows.remaining")).isEqualTo(1_000);
+
+            clock.advanceSeconds(1);
+            assertThat(status()).startsWith("stalled").contains("updating the key index");
+            listener.indexing(rebuilt(4_500));
+            listener.indexing(rebuilt(5_000));
+            clock.advanceSeconds(30);
+            assertThat(status()).isEqualTo("new");
+        });
+        assertThat(gauge("index.keys")).isEqualTo(4_000);
+        assertThat(gauge("index.bytes")).isEqualTo(77);
+        assertThat(meters.get("freshet.table.index.rebuilds").counter().count()).isOne();
+        topic.close();
+        assertThat(meters.getMeters()).isEmpty();
     }
 
     @Test

@@ -5,7 +5,7 @@ import { count, duration, plural, shell, time } from "../format.js";
 import { Command, Empty, Facts, Loaded, Page, State, html, to } from "../parts.js";
 import { Rows } from "../table.js";
 
-const KINDS = { published: "good", new: "note", paused: "bad", stalled: "bad" };
+const KINDS = { published: "good", new: "note", indexing: "note", paused: "bad", stalled: "bad" };
 
 const late = (row) => (row.behindMs < 0 ? "unknown" : row.waiting === 0 ? "up to date" : duration(row.behindMs));
 const commit = (row) => (row.committedAtMs === 0 ? "none yet" : time(row.committedAtMs).slice(0, 19));
@@ -55,7 +55,7 @@ const Readers = ({ readers }) => readers && html`
 
 const enable = (topic) => `bin/kafka-configs.sh --bootstrap-server ${server()} --alter --topic ${shell(topic)} --add-config table.enable=true`;
 
-const Why = ({ row }) => row.reason && html`<p class="notice bad"><strong>${row.topic} is ${row.status}.</strong> ${row.reason}</p>`;
+const Why = ({ row }) => row.reason && html`<p class=${row.status === "indexing" ? "notice" : "notice bad"}><strong>${row.topic} is ${row.status}.</strong> ${row.reason}</p>`;
 
 export function Tables() {
   const from = useData("tables?with=lag", 5);
