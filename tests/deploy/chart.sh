@@ -34,6 +34,9 @@ has 'zone.routing=on\n'
 has 'log.retention.bytes=107374182400\n'
 has 'example.text=\\ a\\\\b\\nc=$(HOME) {{ .Release.Name }} \"ü\"\n'
 
+render "${all[@]}" --set autoscaling.tableWriters.utilization=70
+count 2 'averageValue: "700m"'
+
 rejects 'storage.uri is required'
 rejects replica "${least[@]}" --set brokers.replica=3
 rejects 'The chart manages listeners' "${least[@]}" --set config.listeners=A://:1

@@ -138,6 +138,11 @@ autoscaling:
     metric: freshet_throughput_bytes_per_second
     # Bytes per second and broker. An empty string disables this metric.
     target: 50Mi
+  tableWriters:
+    # A pod metric of the custom metrics API. See docs/operations/table-scaling.md.
+    metric: freshet_table_writer_utilization
+    # The writer slots that tables need, in percent of the pool's slots. 0 disables this metric.
+    utilization: 0
   behavior:
     scaleDown:
       stabilizationWindowSeconds: 300

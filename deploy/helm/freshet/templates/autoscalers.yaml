@@ -24,6 +24,12 @@ spec:
         metric: {name: {{ toJson $autoscaling.throughput.metric }}}
         target: {type: AverageValue, averageValue: {{ toJson . }}}
     {{- end }}
+    {{- with $autoscaling.tableWriters.utilization }}
+    - type: Pods
+      pods:
+        metric: {name: {{ toJson $autoscaling.tableWriters.metric }}}
+        target: {type: AverageValue, averageValue: "{{ mul (int .) 10 }}m"}
+    {{- end }}
   {{- with $autoscaling.behavior }}
   behavior: {{ toJson . }}
   {{- end }}

@@ -13,7 +13,10 @@ public interface ConfigValidator {
      */
     void validate(ConfigResource resource, Map<String, String> values);
 
-    /** The same, for a validator that accepts a value only because the resource already has it. */
+    /** Rejects values that nodes of a cluster at this level of {@link FreshetVersion} may be unable to read. */
+    default void validateLevel(ConfigResource resource, Map<String, String> values, short level) {}
+
+    /** The same as the first method, for a validator that accepts a value only because the resource already has it. */
     default void validate(ConfigResource resource, Map<String, String> values, Map<String, String> existingValues) {
         validate(resource, values);
     }

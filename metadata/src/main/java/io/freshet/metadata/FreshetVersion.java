@@ -30,6 +30,9 @@ public final class FreshetVersion {
     /** Tables with the second type mapping, to which earlier releases would write wrong rows. */
     public static final short TYPE_MAPPING = 4;
 
+    /** Ranges in {@code table.brokers}, which earlier releases cannot parse. */
+    public static final short BROKER_RANGES = QUORUM_MIRROR;
+
     /** Cluster links. */
     public static final short LINKS = QUORUM_MIRROR;
 

@@ -81,6 +81,13 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
         validate(resource, newConfigs, Map.of());
     }
 
+    @Override
+    public void validateLevel(ConfigResource resource, Map<String, String> values, short level) {
+        if (resource.type() == ConfigResource.Type.TOPIC) {
+            TopicTables.checkLevel(values, level);
+        }
+    }
+
     /** Checks a resource whose configurations are all removed. */
     @Override
     public void validate(ConfigResource resource) {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
+import io.freshet.broker.config.BrokerPool;
 import io.freshet.broker.config.TableKeys;
 import io.freshet.common.FreshetException;
 import io.freshet.common.table.TableEngines;
+import io.freshet.metadata.FreshetVersion;
 import java.util.Map;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
@@ -20,6 +22,17 @@ final class TopicTables {
         TableKeys.checkTypes(settings);
         try {
             TableEngines.get().check(topic, settings);
+        } catch (FreshetException e) {
+            throw new InvalidConfigurationException(e.getMessage(), e);
+        }
+    }
+
+    /** Throws InvalidConfigurationException if a broker at this level of {@link FreshetVersion} could not read a setting. */
+    static void checkLevel(Map<String, String> configs, short level) {
+        try {
+            if (BrokerPool.parse(configs.getOrDefault(TableKeys.BROKERS, "")).hasRanges()) {
+                FreshetVersion.require(level, FreshetVersion.BROKER_RANGES, "A range in " + TableKeys.BROKERS);
+            }
         } catch (FreshetException e) {
             throw new InvalidConfigurationException(e.getMessage(), e);
         }

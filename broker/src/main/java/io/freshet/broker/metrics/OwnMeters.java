@@ -225,6 +225,14 @@ final class OwnMeters {
                         freshet_table_index_rows_read_total | topic | Rows of data files that the key index has read: those of commits, compactions and rebuilds
                         freshet_table_index_rows_remaining | topic | Rows that the key index has to read before the table continues
                         freshet_table_failures_total | topic | Failed publishing rounds; the next round resumes from the table's committed offsets
+                        freshet_table_writers | topic | Writers that contributed to the latest commit
+                        freshet_table_writer_demand | topic | Writer slots that the table needs to keep `table.lag.ms`, as a fraction. Scale brokers by its sum
+                        freshet_table_tasks_total | result, topic | Tasks of commits with several writers: `committed`, `dropped` or `failed`
+                        freshet_table_writing_seconds | topic | Per commit, the time until all writers had completed their data files
+                        freshet_table_committing_seconds | topic | Per commit, the committer's time from complete data files to the new snapshot
+                        freshet_table_slots | | Writer slots of this broker, once it has started its table service
+                        freshet_table_slots_used | | Writer slots in use, for tables of this broker and of others
+                        freshet_table_slots_waiting | | Tables that wait for a writer slot
                         freshet_table_lineage_sent_total | receiver | Lineage events that the `url` or the `topic` has accepted
                         freshet_table_lineage_failures_total | receiver | Failed attempts to send a lineage event
                         freshet_table_lineage_dropped_total | receiver | Lineage events that were discarded because they were rejected, their retries failed, or the queue was full

@@ -97,8 +97,11 @@ final class ConfigCommands {
                 inputs.schema(),
                 image.features().metadataVersionOrThrow(),
                 resource -> requireExists(image, resource),
-                (resource, values) -> inputs.validator()
-                        .validate(resource, values, image.configs().configMapForResource(resource)));
+                (resource, values) -> {
+                    inputs.validator()
+                            .validate(resource, values, image.configs().configMapForResource(resource));
+                    inputs.validator().validateLevel(resource, values, FreshetVersion.of(image));
+                });
         for (ConfigResource resource : resources) {
             rules.present(resource, image.configs().configMapForResource(resource));
         }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.service;
 
+import io.freshet.table.split.Writers;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-import java.time.Duration;
 import java.util.List;
 
 /** The metrics of one table's writers, on the broker that commits the table. Thread-safe. */
@@ -16,6 +16,7 @@ final class WriterMeters implements AutoCloseable {
     private final Counter committedTasks;
     private final Counter droppedTasks;
     private final Counter failedTasks;
+    private final Timer writing;
     private final Timer committing;
     private final List<Meter> all;
     private volatile int writers = 1;
@@ -26,6 +27,10 @@ final class WriterMeters implements AutoCloseable {
         committedTasks = taskCounter(tags.and("result", "committed"));
         droppedTasks = taskCounter(tags.and("result", "dropped"));
         failedTasks = taskCounter(tags.and("result", "failed"));
+        writing = Timer.builder("freshet.table.writing")
+                .description("Per commit, the time until all writers had completed their data files")
+                .tags(tags)
+                .register(registry);
         committing = Timer.builder("freshet.table.committing")
                 .description("Per commit, the committer's time from complete data files to the new snapshot")
                 .tags(tags)
@@ -38,7 +43,7 @@ final class WriterMeters implements AutoCloseable {
                 .description("Writer slots that the table needs to keep table.lag.ms, as a fraction")
                 .tags(tags)
                 .register(registry);
-        all = List.of(committedTasks, droppedTasks, failedTasks, committing, count, needed);
+        all = List.of(committedTasks, droppedTasks, failedTasks, writing, committing, count, needed);
     }
 
     /** Registers the metrics of a broker's slots. */
@@ -77,8 +82,9 @@ final class WriterMeters implements AutoCloseable {
         failedTasks.increment((double) failed);
     }
 
-    void committed(Duration time) {
-        committing.record(time);
+    void committed(Writers.Work work) {
+        writing.record(work.writing());
+        committing.record(work.committing());
     }
 
     @Override

@@ -61,6 +61,7 @@ final class WriterTeam {
         private List<AssignedWriter> assigned = List.of();
         private @Nullable AssignedWriter own;
         private boolean wasWaiting;
+        private boolean hasCommitted;
         private double demand;
         private int maxSize = 1;
         private boolean isClosed;
@@ -114,8 +115,9 @@ final class WriterTeam {
         public void committed(Work work) {
             synchronized (WriterTeam.this) {
                 settle(work.writers());
+                hasCommitted = true;
                 count.observe(work);
-                meters.committed(work.committing());
+                meters.committed(work);
                 resize(Math.max(1, work.writers()));
                 maxSize = Math.max(maxSize, work.writers());
             }
@@ -163,7 +165,8 @@ final class WriterTeam {
                 isClosed = true;
                 assigned.forEach(AssignedWriter::cancel);
                 settle(0);
-                meters.demand(demand);
+                // More brokers would not help a table that keeps failing.
+                meters.demand(hasCommitted ? demand : 0);
                 if (maxSize == 1) {
                     resize(1);
                 }

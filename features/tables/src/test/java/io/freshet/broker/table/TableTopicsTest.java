@@ -3,6 +3,7 @@ package io.freshet.broker.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.config.AllowedRegistries;
 import io.freshet.broker.config.TableKeys;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.table.TableState;
@@ -92,6 +93,40 @@ class TableTopicsTest {
         assertThat(missing.count()).isOne();
         apply(new UnfenceBrokerRecord().setId(3));
         assertThat(missing.applyTo(state)).isEqualTo(state);
+    }
+
+    @Test
+    void writersRunOnAnyBrokerOrWithinThePool() {
+        createTable("a");
+        assertThat(TableTopics.layout(table("a"), image, 1).candidates()).containsOnly(1, 2, 3);
+
+        set("a", TableKeys.BROKERS, "2-");
+        assertThat(TableTopics.layout(table("a"), image, 2).candidates()).containsOnly(2, 3);
+        apply(new FenceBrokerRecord().setId(3));
+        assertThat(TableTopics.layout(table("a"), image, 2).candidates()).containsOnly(2);
+        set("a", TableKeys.BROKERS, "3-");
+        assertThat(TableTopics.layout(table("a"), image, 1).candidates()).containsOnly(1);
+    }
+
+    @Test
+    void aWriterChecksWhatTheCommitterHasSent() {
+        AllowedRegistries registries = AllowedRegistries.of(List.of("http://127.0.0.1:1"));
+        createTable("a");
+        TopicTable sent = table("a");
+        assertThat(TableTopics.writerRejection(sent, image, registries)).isEmpty();
+
+        TopicTable otherRegistry =
+                new TopicTable("a", sent.topicId(), Map.of(TableKeys.SCHEMA_REGISTRY, "http://127.0.0.1:2"));
+        assertThat(TableTopics.writerRejection(otherRegistry, image, registries))
+                .isPresent();
+        assertThat(TableTopics.writerRejection(new TopicTable("a", "deleted", Map.of()), image, registries))
+                .isPresent();
+        set("a", TableKeys.PAUSE, "for a repair");
+        assertThat(TableTopics.writerRejection(sent, image, registries)).isPresent();
+    }
+
+    private TopicTable table(String topic) {
+        return TableTopics.in(image, topic).orElseThrow();
     }
 
     private List<Integer> publishersOf(String topic) {
