@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.freshet.common.runtime.Randomness;
+import io.freshet.schema.client.TestRegistry;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.index.KeyIndexes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +27,7 @@ class SplitRoundsTest {
 
     private final PublishedTopic orders = new PublishedTopic("json", "json");
     private final KeyIndexes indexes = KeyIndexes.temporary();
+    private final List<CommitReport> commits = new ArrayList<>();
     private Warehouse warehouse;
     private SimulatedWriters writers;
     private long position;
@@ -58,7 +62,7 @@ class SplitRoundsTest {
                         new PublisherParts(writers, indexes),
                         writers,
                         Randomness.secure())
-                .run(() -> false, commit -> {});
+                .run(() -> false, commits::add);
     }
 
     private void change(int partition, String operation, String fields, Map<String, String> headers) {
@@ -95,6 +99,26 @@ class SplitRoundsTest {
 
         assertEquals(1, writers.splitCommits);
         assertEquals(List.of("[id=1, body=one]"), fields());
+    }
+
+    @Test
+    void aCommitReportsTheSchemaIdsOfAllWriters() throws IOException {
+        try (TestRegistry registry = new TestRegistry()) {
+            orders.settings.putAll(Map.of("table.value.format", "jsonschema", "table.schema.registry", registry.url()));
+            byte[] empty = {'{', '}'};
+            int first = registry.register("orders-value", "JSON", "{\"type\":\"object\"}");
+            int second = registry.register("orders-value", "JSON", "{\"type\":\"object\",\"title\":\"b\"}");
+            orders.topic.add(0, null, SchemaTopic.framed(first, empty));
+            publish();
+            orders.topic.add(0, null, SchemaTopic.framed(first, empty));
+            orders.topic.add(1, null, SchemaTopic.framed(second, empty));
+            publish();
+
+            assertEquals(1, writers.splitCommits);
+            assertEquals(
+                    Set.of("" + first, "" + second),
+                    Set.copyOf(commits.get(1).schemaIds().values()));
+        }
     }
 
     @Test
