@@ -3,8 +3,12 @@ package io.freshet.table;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Randomness;
 import io.freshet.table.commit.Rewrites;
 import io.freshet.table.commit.StreamHead;
+import io.freshet.table.index.DeleteMode;
+import io.freshet.table.rows.KeyColumns;
+import io.freshet.table.upkeep.DeleteConversion;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +19,7 @@ import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.util.SnapshotUtil;
+import org.slf4j.LoggerFactory;
 
 /** Snapshots of a table that say how far it was, and the way back to them. Used by one thread. */
 final class TableHistory {
@@ -55,8 +60,30 @@ final class TableHistory {
                         + "snapshots"));
         if (Rewrites.exist(table)) {
             Rewrites.rollBack(table, snapshotId);
-            return target;
+        } else {
+            rollBackRows(snapshotId);
         }
+        keepDeleteMode();
+        return target;
+    }
+
+    /** A snapshot from before a conversion has equality deletes, which some readers of the table reject. */
+    private void keepDeleteMode() {
+        if (KeyColumns.of(table).isPresent() && DeleteMode.of(table) == DeleteMode.positions) {
+            try {
+                new DeleteConversion(table, Randomness.secure()).run(DeleteMode.positions);
+            } catch (RuntimeException e) {
+                LoggerFactory.getLogger(TableHistory.class)
+                        .warn(
+                                "The table {} was rolled back, but may have equality deletes until its next maintenance;"
+                                        + " run freshet table convert to remove them now: {}",
+                                table.name(),
+                                e.getMessage());
+            }
+        }
+    }
+
+    private void rollBackRows(long snapshotId) {
         try {
             table.manageSnapshots().rollbackTo(snapshotId).commit();
         } catch (ValidationException e) {
@@ -65,6 +92,5 @@ final class TableHistory {
                     "The table was modified concurrently: " + e.getMessage() + "; retry the operation",
                     e);
         }
-        return target;
     }
 }

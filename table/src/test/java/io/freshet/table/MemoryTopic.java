@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /** A topic in memory, with gaps where a test wants them. Readers see what is appended later. */
 final class MemoryTopic {
     int recordsPerPoll = 7;
+    boolean isCompacted;
+    /** Runs before each poll. */
+    Runnable onPoll = () -> {};
 
     private final String name;
     private final Map<Integer, Partition> partitions = new TreeMap<>();
@@ -161,9 +164,20 @@ final class MemoryTopic {
         }
 
         @Override
+        public boolean isCompacted() {
+            return isCompacted;
+        }
+
+        @Override
         public Map<Integer, Long> offsetsAt(long timestampMs) {
             Map<Integer, Long> ends = new HashMap<>();
-            partitions.forEach((partition, from) -> ends.put(partition, from.end));
+            partitions.forEach((partition, from) -> ends.put(
+                    partition,
+                    from.records.values().stream()
+                            .filter(record -> record.timestamp() >= timestampMs)
+                            .findFirst()
+                            .map(ConsumerRecord::offset)
+                            .orElse(from.end)));
             return ends;
         }
 
@@ -175,6 +189,7 @@ final class MemoryTopic {
 
         @Override
         public List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> poll(Duration timeout) {
+            onPoll.run();
             List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> polled = new ArrayList<>();
             positions.replaceAll((partition, position) -> {
                 Partition from = partition(partition);

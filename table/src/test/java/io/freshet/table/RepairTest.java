@@ -124,15 +124,20 @@ class RepairTest {
         try (Warehouse warehouse = Warehouse.create(folder)) {
             publishLetters(warehouse);
             assertThat(orders.letters(warehouse)).hasSize(2);
-            assertThat(replay(warehouse).run(LetterFilter.ALL).rows()).isZero();
+            assertThat(replay(warehouse)
+                            .run(LetterFilter.ALL, orders.topic::open)
+                            .rows())
+                    .isZero();
             fixColumn(warehouse);
-            Replay.Done done = replay(warehouse).run(LetterFilter.ALL);
+            Replay.Done done = replay(warehouse).run(LetterFilter.ALL, orders.topic::open);
             assertThat(done.rows()).isEqualTo(1);
             assertThat(done.stay()).hasSize(1);
             assertThat(orders.letters(warehouse)).hasSize(1);
             assertThat(orders.rows(warehouse)).hasSize(6).contains("0/5 [_key=b, v=true]");
             requireSound(warehouse);
-            assertThat(replay(warehouse).run(LetterFilter.ALL).rows())
+            assertThat(replay(warehouse)
+                            .run(LetterFilter.ALL, orders.topic::open)
+                            .rows())
                     .as("once")
                     .isZero();
             orders.topic.add(0, "b", "bad again");
@@ -149,13 +154,16 @@ class RepairTest {
             TableHistory history = new TableHistory(orders.table(warehouse));
             long before = history.snapshots().get(0).id();
             fixColumn(warehouse);
-            replay(warehouse).run(LetterFilter.ALL);
+            replay(warehouse).run(LetterFilter.ALL, orders.topic::open);
             new TableHistory(orders.table(warehouse)).rollBack(before);
             add(1); // its column has another type now
             orders.publish(warehouse);
             assertThat(orders.letters(warehouse)).hasSize(3);
             requireSound(warehouse);
-            assertThat(replay(warehouse).run(LetterFilter.ALL).rows()).isEqualTo(1);
+            assertThat(replay(warehouse)
+                            .run(LetterFilter.ALL, orders.topic::open)
+                            .rows())
+                    .isEqualTo(1);
             requireSound(warehouse);
         }
     }
@@ -182,7 +190,7 @@ class RepairTest {
                 replaceColumn(warehouse, "v" + life, isBoolean ? Types.BooleanType.get() : Types.LongType.get());
             }
             try (Warehouse warehouse = FaultyWarehouse.dyingAfter(folder, 8 + 10 * life)) {
-                replay(warehouse).run(LetterFilter.ALL);
+                replay(warehouse).run(LetterFilter.ALL, orders.topic::open);
             } catch (RuntimeException | FaultyWarehouse.Killed e) {
                 requireKilled(e);
                 kills++;
@@ -195,7 +203,7 @@ class RepairTest {
         }
         assertThat(kills).isPositive();
         try (Warehouse warehouse = Warehouse.open(folder)) {
-            replay(warehouse).run(LetterFilter.ALL);
+            replay(warehouse).run(LetterFilter.ALL, orders.topic::open);
             assertThat(orders.rows(warehouse).size() + orders.letters(warehouse).size())
                     .isEqualTo(orders.topic.rows().size());
             requireSound(warehouse);
@@ -341,7 +349,7 @@ class RepairTest {
             fixColumn(warehouse);
             Table letters = Tables.letters(warehouse, PublishedTopic.NAME).openOrCreate();
             long before = letters.currentSnapshot().snapshotId();
-            replay(warehouse).run(LetterFilter.ALL);
+            replay(warehouse).run(LetterFilter.ALL, orders.topic::open);
             StreamHead after =
                     new CommitStream(orders.table(warehouse)).read().head().orElseThrow();
             // As if the letters had not followed yet.
@@ -388,19 +396,6 @@ class RepairTest {
             assertThat(orders.rows(warehouse)).hasSize(10);
             assertThat(orders.letters(warehouse)).hasSize(2);
             requireSound(warehouse);
-        }
-    }
-
-    @Test
-    void rowsThatReplaceOthersAreNotMixedUp() {
-        orders.settings.put("table.mode", "upsert");
-        try (Warehouse warehouse = Warehouse.create(folder)) {
-            add(2);
-            orders.publish(warehouse);
-            assertThat(orders.type(warehouse, "v"))
-                    .isEqualTo(Types.LongType.get().toString());
-            assertThatThrownBy(() -> backfill(warehouse, EARLIEST, LATEST)).hasMessageContaining("table rollback");
-            assertThatThrownBy(() -> replay(warehouse).run(LetterFilter.ALL)).hasMessageContaining("table rollback");
         }
     }
 

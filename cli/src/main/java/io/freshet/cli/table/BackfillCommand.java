@@ -107,6 +107,10 @@ final class BackfillCommand implements Callable<Integer> {
                     "%d records are lost: they were published earlier, but are no longer in the table or the topic",
                     done.lost());
         }
+        if (!done.stay().isEmpty()) {
+            print.text("These records were not applied:");
+            done.stay().forEach((reason, count) -> print.text("  %d  %s", count, reason));
+        }
         print.json(done);
     }
 }

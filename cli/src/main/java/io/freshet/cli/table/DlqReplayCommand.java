@@ -41,6 +41,9 @@ final class DlqReplayCommand implements Callable<Integer> {
             long stay = done.stay().values().stream().mapToLong(Long::longValue).sum();
             print.text(
                     "Dead letters of %2$s: %1$d became rows, %3$d are still invalid", done.rows(), table.name(), stay);
+            if (done.superseded() > 0) {
+                print.text("%d more were removed, because later records have superseded them", done.superseded());
+            }
             TextTable reasons = new TextTable(right(""), left(""));
             done.stay().forEach((reason, count) -> reasons.row(count, reason));
             reasons.takeLines().forEach(line -> print.text("  %s", line));

@@ -88,7 +88,7 @@ public final class TopicRepair implements AutoCloseable {
 
     /** Makes rows of the dead letters that fit now. */
     public Replay.Done replay(LetterFilter filter) {
-        return Warehouse.changing(() -> repair.replay().run(filter));
+        return Warehouse.changing(() -> repair.replay().run(filter, () -> ConsumerLog.open(settings.topic(), client)));
     }
 
     /**

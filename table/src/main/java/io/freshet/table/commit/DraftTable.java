@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.commit;
 
+import io.freshet.table.index.DeleteMode;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,8 +23,9 @@ import org.apache.iceberg.io.OutputFile;
  * can adopt them. Used by one thread.
  */
 public final class DraftTable implements TableOperations {
-    /** Properties that describe the real table's commits and catalog. */
-    static final Set<String> NOT_COPIED = Set.of(RightOfWay.PROPERTY, SavedHead.PROPERTY, Claim.ID);
+    /** Properties that describe the real table's commits and catalog. A draft deletes by keys, which needs no index. */
+    static final Set<String> NOT_COPIED =
+            Set.of(RightOfWay.PROPERTY, SavedHead.PROPERTY, Claim.ID, DeleteMode.PROPERTY);
 
     private final TableOperations real;
     private final String prefix;
@@ -59,6 +61,11 @@ public final class DraftTable implements TableOperations {
         base.refs().keySet().forEach(empty::removeRef);
         empty.removeSnapshots(base.snapshots()).removeProperties(NOT_COPIED);
         return new DraftTable(real, empty.discardChanges().build(), id + "-");
+    }
+
+    /** A table with the definition and the snapshots of {@code real}. */
+    public static DraftTable copy(Table real) {
+        return of(real, operations(real).current());
     }
 
     /** A table that starts as {@code metadata}, whose changes the real table's catalog can apply later. */

@@ -58,7 +58,7 @@ final class UpsertCommit {
             conversion = null;
             CommitStream.Attempt attempt;
             try {
-                attempt = stream.attempt(from, to, this::prepare);
+                attempt = stream.attempt(from, to, () -> prepare(to.commitId()));
             } catch (FreshetException e) {
                 if (e.kind() == ErrorKind.FENCED || e.kind() == ErrorKind.MISSING) {
                     discardRejected();
@@ -81,7 +81,7 @@ final class UpsertCommit {
                         + " consecutive attempts to commit upserts. If this persists, make them commit less often");
     }
 
-    private CommitStream.Prepared prepare() {
+    private CommitStream.Prepared prepare(String commitId) {
         if (DeleteMode.of(table) == DeleteMode.keys) {
             hasOfferedKeyFiles = true;
             return new CommitStream.Prepared(change, now -> DeleteMode.of(now) == DeleteMode.keys);
@@ -96,7 +96,7 @@ final class UpsertCommit {
         Long snapshotId = snapshot == null ? null : (Long) snapshot.snapshotId();
         int formatVersion = TableUtil.formatVersion(table);
         return new CommitStream.Prepared(
-                snapshot == null || change.removesAll() ? change.withoutDeletes() : convert(snapshot),
+                snapshot == null || change.removesAll() ? change.withoutDeletes() : convert(snapshot, commitId),
                 now -> Objects.equals(snapshotId, idOf(now.currentSnapshot()))
                         && TableUtil.formatVersion(now) == formatVersion);
     }
@@ -105,9 +105,8 @@ final class UpsertCommit {
         return snapshot == null ? null : snapshot.snapshotId();
     }
 
-    private TableChange convert(Snapshot snapshot) {
-        KeyFileConversion next =
-                new KeyFileConversion(table, change, randomness.nextUuid().toString());
+    private TableChange convert(Snapshot snapshot, String commitId) {
+        KeyFileConversion next = new KeyFileConversion(table, change, commitId + "-" + randomness.nextUuid());
         conversion = next;
         try {
             return indexes.use(table, index -> {

@@ -6,11 +6,13 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.table.batch.Trial;
 import io.freshet.table.commit.Claim;
+import io.freshet.table.commit.Correction;
 import io.freshet.table.commit.Marks;
 import io.freshet.table.commit.PartitionProgress;
 import io.freshet.table.commit.TablePosition;
 import io.freshet.table.letters.DeadLetters;
 import io.freshet.table.letters.LetterTable;
+import io.freshet.table.rows.KeyColumns;
 import io.freshet.table.settings.RowSettings;
 import io.freshet.table.topic.TopicLog;
 import io.freshet.table.topic.TopicLog.OffsetRange;
@@ -45,9 +47,16 @@ public final class Backfill {
      * @param ranges that were replaced, by partition. They begin and end where commits of publishers did
      * @param replaced rows that were there before
      * @param lost records that were in the table's count, and are neither in the topic nor in the table any more
+     * @param stay how many records of an upsert table were left as they are, by the reason
      */
     public record Done(
-            Map<Integer, OffsetRange> ranges, long rows, long replaced, long deadLetters, long skipped, long lost) {}
+            Map<Integer, OffsetRange> ranges,
+            long rows,
+            long replaced,
+            long deadLetters,
+            long skipped,
+            long lost,
+            Map<String, Long> stay) {}
 
     public Backfill(Table table, LetterTable letters, RowSettings settings, Randomness randomness) {
         this.table = table;
@@ -78,7 +87,6 @@ public final class Backfill {
      */
     public Optional<Done> run(
             TopicLog log, LogPoint from, LogPoint to, BooleanSupplier isStopped, Consumer<Progress> listener) {
-        corrector.requireAppend("a backfill");
         corrector.begin();
         abort(table, letterTable);
         String id = randomness.nextUuid().toString();
@@ -88,7 +96,16 @@ public final class Backfill {
         try {
             for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
                 TablePosition position = corrector.begin();
-                requireSameTopic(log, position);
+                corrector.requireSameTopic(log, position);
+                if (KeyColumns.of(table).isPresent()) {
+                    Optional<Done> done = repairKeys(
+                            log, position, ranges(log, position, from, to), claim, attempt, isStopped, listener);
+                    isCommitted = done.isPresent();
+                    if (isCommitted || isStopped.getAsBoolean()) {
+                        return done;
+                    }
+                    continue;
+                }
                 Replacement one = new Replacement(
                         table, letters, settings, corrector, position, ranges(log, position, from, to), id, attempt);
                 if (isScreened) {
@@ -123,13 +140,31 @@ public final class Backfill {
                         + " are being modified concurrently; pause the table and retry");
     }
 
-    private void requireSameTopic(TopicLog log, TablePosition position) {
-        String id = position.head().orElseThrow().topicId();
-        if (!log.identity().id().equals(id)) {
-            throw new FreshetException(
-                    ErrorKind.INVALID,
-                    "The table " + table.name() + " belongs to a topic with ID " + id + ", but topic "
-                            + log.identity().name() + " has a different ID because it was deleted and re-created");
+    private Optional<Done> repairKeys(
+            TopicLog log,
+            TablePosition position,
+            Map<Integer, Replacement.Counted> ranges,
+            Claim claim,
+            int attempt,
+            BooleanSupplier isStopped,
+            Consumer<Progress> listener) {
+        try (UpsertRepair repair =
+                new UpsertRepair(corrector, position, settings, log, isStopped, claim.id(), attempt)) {
+            return repair.backfill(ranges, claim, listener).map(result -> {
+                Map<Integer, OffsetRange> offsets = new TreeMap<>();
+                long skipped = 0;
+                for (Map.Entry<Integer, Correction.Range> one :
+                        result.corrections().entrySet()) {
+                    Correction.Range range = one.getValue();
+                    offsets.put(one.getKey(), new OffsetRange(range.from(), range.to()));
+                    skipped += range.change().skipped();
+                }
+                skipped += ranges.values().stream()
+                        .mapToLong(range -> range.counted().skipped())
+                        .sum();
+                return new Done(
+                        offsets, result.rows(), result.replacedRows(), result.keptLetters(), skipped, 0, result.stay());
+            });
         }
     }
 

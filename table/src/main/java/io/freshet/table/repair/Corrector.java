@@ -12,14 +12,17 @@ import io.freshet.table.commit.RightOfWay;
 import io.freshet.table.commit.StreamHead;
 import io.freshet.table.commit.TableChange;
 import io.freshet.table.commit.TablePosition;
+import io.freshet.table.index.KeyIndexes;
 import io.freshet.table.letters.DeadLetters;
-import io.freshet.table.rows.KeyColumns;
+import io.freshet.table.topic.TopicLog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.exceptions.ForbiddenException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +40,7 @@ final class Corrector {
     private final RightOfWay rightOfWay;
     private final DeadLetters letters;
     private final Randomness randomness;
+    private @Nullable FreshetException lastFailure;
 
     Corrector(Table table, DeadLetters letters, Randomness randomness) {
         this.table = table;
@@ -58,15 +62,21 @@ final class Corrector {
         return position;
     }
 
-    /** INVALID for a table whose rows replace others: which of them a later record has replaced, it does not know. */
-    void requireAppend(String what) {
-        if (KeyColumns.of(table).isPresent()) {
+    Table table() {
+        return table;
+    }
+
+    DeadLetters letters() {
+        return letters;
+    }
+
+    void requireSameTopic(TopicLog log, TablePosition position) {
+        String id = position.head().orElseThrow().topicId();
+        if (!log.identity().id().equals(id)) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The table " + table.name() + " is an upsert table, so " + what
-                            + " could restore outdated rows. Instead, roll back with freshet table rollback, "
-                            + "or rewind to the start of the topic with freshet table seek --to earliest; all "
-                            + "later records are then published again");
+                    "The table " + table.name() + " belongs to a topic with ID " + id + ", but topic "
+                            + log.identity().name() + " has a different ID because it was deleted and re-created");
         }
     }
 
@@ -149,6 +159,26 @@ final class Corrector {
             TableChange change,
             Optional<String> withdrawn,
             Map<Integer, PartitionProgress> after) {
+        return commitAt(to -> stream.commit(position, to, change), commitId, position, withdrawn, after);
+    }
+
+    /** The same for a change that deletes keys. */
+    boolean commitAt(
+            KeyIndexes indexes,
+            String commitId,
+            TablePosition position,
+            TableChange change,
+            Optional<String> withdrawn,
+            Map<Integer, PartitionProgress> after) {
+        return commitAt(to -> indexes.commit(table, position, to, change), commitId, position, withdrawn, after);
+    }
+
+    private boolean commitAt(
+            Function<StreamHead, Optional<TablePosition>> commit,
+            String commitId,
+            TablePosition position,
+            Optional<String> withdrawn,
+            Map<Integer, PartitionProgress> after) {
         StreamHead head = position.head().orElseThrow();
         StreamHead to = new StreamHead(
                 head.topic(),
@@ -159,8 +189,9 @@ final class Corrector {
                 after,
                 Optional.empty(),
                 withdrawn);
+        lastFailure = null;
         try {
-            Optional<TablePosition> done = stream.commit(position, to, change);
+            Optional<TablePosition> done = commit.apply(to);
             if (done.isPresent()) {
                 settleSoon(done.get());
                 rightOfWay.end();
@@ -171,9 +202,15 @@ final class Corrector {
             if (e.kind() != ErrorKind.UNAVAILABLE && e.kind() != ErrorKind.FENCED) {
                 throw e;
             }
+            lastFailure = e.kind() == ErrorKind.UNAVAILABLE ? e : null;
         }
         rightOfWay.ask();
         return false;
+    }
+
+    /** Why the latest {@code commitAt} has failed; empty if another commit was faster. */
+    Optional<FreshetException> lastFailure() {
+        return Optional.ofNullable(lastFailure);
     }
 
     private static void throwIfForbidden(FreshetException e) {

@@ -40,7 +40,9 @@ final class Leftovers {
         table.refresh();
         try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
             return StreamSupport.stream(tasks.spliterator(), false)
-                    .anyMatch(task -> task.file().location().contains(id));
+                    .anyMatch(task -> task.file().location().contains(id)
+                            || task.deletes().stream()
+                                    .anyMatch(file -> file.location().contains(id)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -49,13 +50,28 @@ final class PublishedLog implements TopicLog {
     /** Gives all records to {@code reader}; returns false if it was stopped. */
     boolean readAll(
             Consumer<List<ConsumerRecord<byte @Nullable [], byte @Nullable []>>> reader, BooleanSupplier isStopped) {
-        seekPastDeleted(Map.of());
+        Map<Integer, Long> starts = new HashMap<>();
+        published.forEach((partition, progress) -> starts.put(partition, progress.start()));
+        return readFrom(starts, (partition, start) -> {}, isStopped, reader);
+    }
+
+    /**
+     * The same for the records of some partitions from {@code starts}.
+     *
+     * @param deleted receives a partition and its first offset, if the topic has deleted records that were to be read
+     */
+    boolean readFrom(
+            Map<Integer, Long> starts,
+            BiConsumer<Integer, Long> deleted,
+            BooleanSupplier isStopped,
+            Consumer<List<ConsumerRecord<byte @Nullable [], byte @Nullable []>>> reader) {
+        seekPastDeleted(starts, deleted);
         while (assigned.stream().anyMatch(partition -> position(partition) < end(partition))) {
             if (isStopped.getAsBoolean()) {
                 return false;
             }
             Map<Integer, Long> positions = new HashMap<>();
-            published.keySet().forEach(partition -> positions.put(partition, position(partition)));
+            assigned.forEach(partition -> positions.put(partition, position(partition)));
             List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records = List.of();
             try {
                 records = poll(Duration.ofMillis(200));
@@ -63,7 +79,7 @@ final class PublishedLog implements TopicLog {
                 if (e.kind() != ErrorKind.MISSING) {
                     throw e;
                 }
-                seekPastDeleted(positions);
+                seekPastDeleted(positions, deleted);
             }
             reader.accept(records);
         }
@@ -71,11 +87,18 @@ final class PublishedLog implements TopicLog {
         return true;
     }
 
-    private void seekPastDeleted(Map<Integer, Long> positions) {
+    private void seekPastDeleted(Map<Integer, Long> positions, BiConsumer<Integer, Long> deleted) {
         confirm();
         Map<Integer, Long> starts = new HashMap<>();
-        ranges().forEach((partition, range) ->
-                starts.put(partition, Math.max(range.start(), positions.getOrDefault(partition, 0L))));
+        ranges().forEach((partition, range) -> {
+            Long position = positions.get(partition);
+            if (position != null) {
+                starts.put(partition, Math.max(range.start(), position));
+                if (range.start() > position) {
+                    deleted.accept(partition, range.start());
+                }
+            }
+        });
         seek(starts);
     }
 

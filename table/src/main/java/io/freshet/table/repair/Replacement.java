@@ -261,6 +261,6 @@ final class Replacement {
             lost += one.getValue().change().lost();
         }
         ProgressChange all = round.added().values().stream().reduce(ProgressChange.NONE, ProgressChange::plus);
-        return new Backfill.Done(replaced, all.rows(), replacedRows, all.deadLetters(), all.skipped(), lost);
+        return new Backfill.Done(replaced, all.rows(), replacedRows, all.deadLetters(), all.skipped(), lost, Map.of());
     }
 }

@@ -16,8 +16,10 @@ import io.freshet.table.letters.DeadLetters;
 import io.freshet.table.letters.Letter;
 import io.freshet.table.letters.LetterFilter;
 import io.freshet.table.letters.LetterTable;
+import io.freshet.table.rows.KeyColumns;
 import io.freshet.table.rows.RowPlace;
 import io.freshet.table.settings.RowSettings;
+import io.freshet.table.topic.TopicLog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.iceberg.Table;
 
 /**
@@ -42,10 +45,11 @@ public final class Replay {
     private final Corrector corrector;
 
     /**
-     * @param rows that dead letters became
+     * @param rows that dead letters became; in an upsert table, the dead letters that were applied
+     * @param superseded dead letters of an upsert table that were removed, because later records have replaced or deleted their keys
      * @param stay how many did not, by the reason
      */
-    public record Done(long rows, Map<String, Long> stay) {}
+    public record Done(long rows, long superseded, Map<String, Long> stay) {}
 
     public Replay(Table table, LetterTable letters, RowSettings settings, Randomness randomness) {
         this.table = table;
@@ -55,11 +59,19 @@ public final class Replay {
         corrector = new Corrector(table, this.letters, randomness);
     }
 
-    /** Replays the letters that {@code filter} means. */
-    public Done run(LetterFilter filter) {
-        corrector.requireAppend("replaying a dead letter");
+    /**
+     * Replays the letters that {@code filter} means.
+     *
+     * @param topic opens the topic, which only an upsert table needs
+     */
+    public Done run(LetterFilter filter, Supplier<TopicLog> topic) {
         String commitId = randomness.nextUuid().toString();
-        Done last = new Done(0, Map.of());
+        if (KeyColumns.of(table).isPresent()) {
+            try (TopicLog log = topic.get()) {
+                return repairKeys(filter, log, commitId);
+            }
+        }
+        Done last = new Done(0, 0, Map.of());
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             TablePosition position = corrector.begin();
             if (Correction.isIn(table, commitId)) {
@@ -71,12 +83,35 @@ public final class Replay {
                 source.get().refresh();
                 one.read(source.get(), filter);
             }
-            last = new Done(one.taken.size(), one.stay);
+            last = new Done(one.taken.size(), 0, one.stay);
             if (one.commit(commitId)) {
                 return last;
             }
         }
-        throw new FreshetException(
+        throw modifiedConcurrently();
+    }
+
+    private Done repairKeys(LetterFilter filter, TopicLog log, String commitId) {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            TablePosition position = corrector.begin();
+            corrector.requireSameTopic(log, position);
+            try (UpsertRepair repair =
+                    new UpsertRepair(corrector, position, settings, log, () -> false, commitId, attempt)) {
+                Optional<UpsertCounts.Result> result = repair.replay(filter);
+                if (result.isPresent()) {
+                    long applied = result.get().appliedLetters();
+                    return new Done(
+                            applied,
+                            result.get().withdrawn().size() - applied,
+                            result.get().stay());
+                }
+            }
+        }
+        throw modifiedConcurrently();
+    }
+
+    private FreshetException modifiedConcurrently() {
+        return new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 "The table " + table.name() + " is being modified concurrently; retry the operation");
     }

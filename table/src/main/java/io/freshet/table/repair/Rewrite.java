@@ -117,6 +117,7 @@ public final class Rewrite {
         // The draft's dead letters show which rows would be lost, whatever the policy.
         all.remove(RowSettings.ERRORS);
         all.remove(RowSettings.LAG_MS);
+        all.remove(RowSettings.DELETES); // a draft deletes by keys, and the table adopts no delete files
         this.settings = withRegistry.apply(
                 PublishSettings.of(topic, name, all).endingWhenCaughtUp(true).acceptingLoss(true));
         Tables.requireCompatible(this.settings, table);

@@ -169,14 +169,13 @@ public final class Seek {
         String filesId = commitId + "-" + attempt;
         RowRemoval removal = new RowRemoval(table, filesId);
         Optional<String> withdrawn = Optional.empty();
+        boolean removesAll = !corrected.isEmpty() && KeyColumns.of(table).isPresent();
         if (!corrected.isEmpty()) {
             long lowest = corrected.values().stream()
                     .mapToLong(Correction.Range::from)
                     .min()
                     .orElse(0);
-            if (KeyColumns.of(table).isPresent()) {
-                removal.runForAll();
-            } else {
+            if (!removesAll) {
                 removal.run(lowest, Long.MAX_VALUE, place -> isAfter(corrected, place), (place, digest) -> {});
             }
             withdrawn = withdraw(corrected, filesId);
@@ -185,7 +184,7 @@ public final class Seek {
                 Optional.empty(),
                 removal.kept(),
                 removal.removed(),
-                new Correction(corrected, position.snapshotId(), Optional.empty()));
+                new Correction(corrected, position.snapshotId(), Optional.empty(), removesAll));
         return corrector.commitAt(commitId, position, change, withdrawn, after);
     }
 

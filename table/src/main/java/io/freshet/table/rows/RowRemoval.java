@@ -65,16 +65,6 @@ public final class RowRemoval {
         kept = files.finish();
     }
 
-    /** Takes out all rows; no file is read or written. */
-    public void runForAll() {
-        try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
-            tasks.forEach(task -> removed.add(task.file()));
-        } catch (IOException e) {
-            throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Cannot read the files of " + table.name() + ": " + e.getMessage(), e);
-        }
-    }
-
     private void run(FileScanTask task, BitSet gone, Predicate<RowPlace> isTaken, Listener listener) {
         Schema origin = table.schema().select(RowLayout.KAFKA);
         long[] taken = new long[1];

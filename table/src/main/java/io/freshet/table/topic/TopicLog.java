@@ -21,6 +21,11 @@ public interface TopicLog extends AutoCloseable {
      */
     Map<Integer, OffsetRange> ranges();
 
+    /** Whether the topic's {@code cleanup.policy} includes {@code compact}. */
+    default boolean isCompacted() {
+        return false;
+    }
+
     /** The offsets of the first records with this time stamp or a later one; the end of a partition that has none. */
     Map<Integer, Long> offsetsAt(long timestampMs);
 
