@@ -11,12 +11,17 @@ import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.commit.CommitStream;
 import io.freshet.table.commit.PartitionProgress;
 import io.freshet.table.commit.StreamHead;
+import io.freshet.table.index.DeleteMode;
+import io.freshet.table.rows.LiveRows;
 import io.freshet.table.upkeep.Upkeep;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotSummary;
+import org.apache.iceberg.Table;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.ForbiddenException;
 import org.apache.iceberg.types.Types;
@@ -43,6 +48,34 @@ public final class OtherEngine implements AutoCloseable {
                 .flatMap(table -> new CommitStream(table).peek())
                 .map(StreamHead::partitions)
                 .orElse(Map.of());
+    }
+
+    /**
+     * One snapshot of a table whose keys and values are strings.
+     *
+     * @param values those of all rows, by key
+     */
+    public record Content(Map<Integer, Long> nextOffsets, Map<String, List<String>> values) {}
+
+    /** Reads the current snapshot into memory. */
+    public Content content() {
+        Table table = warehouse.open(name);
+        Content content = new Content(new HashMap<>(), new HashMap<>());
+        new CommitStream(table)
+                .read()
+                .head()
+                .ifPresent(head -> head.partitions()
+                        .forEach((partition, progress) -> content.nextOffsets().put(partition, progress.next())));
+        LiveRows.read(
+                table,
+                row -> content.values()
+                        .computeIfAbsent(String.valueOf(row.getField("key")), key -> new ArrayList<>())
+                        .add(String.valueOf(row.getField("value"))));
+        return content;
+    }
+
+    public boolean usesKeyIndex() {
+        return DeleteMode.of(warehouse.open(name)) == DeleteMode.positions;
     }
 
     public boolean hasColumn(String column) {

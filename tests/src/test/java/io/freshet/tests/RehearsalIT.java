@@ -50,7 +50,10 @@ class RehearsalIT {
                             "--output",
                             "json");
             assertThat(code).as("%s", out).isZero();
-            assertThat(out.toString()).containsPattern("; [1-9][0-9]* rows so far");
+            assertThat(out.toString())
+                    .containsPattern("; [1-9][0-9]* rows so far")
+                    .containsPattern(
+                            "key index matches: [1-9][^\"]*; [1-9][0-9]* keys match [1-9][0-9]* acknowledged records");
             List<String> leftOut = new ArrayList<>();
             for (JsonNode step : new ObjectMapper().readTree(out.toString()).get("steps")) {
                 if (!step.get("result").asText().equals("held")) {
@@ -59,7 +62,7 @@ class RehearsalIT {
             }
             assertThat(leftOut)
                     .contains("move to another broker", "kill a broker")
-                    .isSubsetOf("move to another broker", "kill a broker", "abort a backfill");
+                    .isSubsetOf("move to another broker", "upserts: move", "kill a broker", "abort a backfill");
 
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
                 assertThat(admin.listTopics().names().get()).containsExactly("orders");

@@ -54,14 +54,18 @@ class TableCommandsIT {
     }
 
     private String run(String command, String... options) {
+        return runOn(TOPIC, command, options);
+    }
+
+    private String runOn(String topic, String command, String... options) {
         List<String> all = new ArrayList<>(List.of(command.split(" ")));
-        all.addAll(List.of("--topic", TOPIC));
+        all.addAll(List.of("--topic", topic));
         if (!command.equals("pause")
                 && !command.equals("resume")
                 && !List.of(options).contains("--warehouse")) {
             all.addAll(List.of("--http", server.http()));
         }
-        if (!command.equals("info")) {
+        if (!List.of("info", "reindex", "convert").contains(command)) {
             all.addAll(List.of("--bootstrap-server", server.bootstrap()));
         }
         all.addAll(List.of(options));
@@ -98,6 +102,46 @@ class TableCommandsIT {
         assertThat(run("backfill")).contains("4 rows replaced 2 old rows");
         awaitSound("4 rows + 0 replaced + 1 dead letters + 0 skipped + 0 gaps + 0 lost = 5 offsets");
         assertThat(run("backfill", "--abort")).contains("There is no backfill");
+    }
+
+    @Test
+    void anUpsertTableIsConvertedAndItsIndexIsVerifiedAndDiscarded() throws Exception {
+        String topic = "customers";
+        new Clients(server.bootstrap())
+                .createTopic(
+                        topic,
+                        1,
+                        Map.of(
+                                "table.enable",
+                                "true",
+                                "table.mode",
+                                "upsert",
+                                "table.deletes",
+                                "keys",
+                                "table.lag.ms",
+                                "500"));
+        try (KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(Map.of())) {
+            producer.send(new ProducerRecord<>(topic, new byte[] {1}, new byte[] {1}));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(runOn(topic, "info"))
+                            .contains(
+                                    " published ", "writes equality deletes", "table convert --topic customers --http")
+                            .containsPattern("Not readable: .*Snowflake"));
+            assertThat(runOn(topic, "verify")).doesNotContain("Key index");
+
+            runOn(topic, "convert");
+            assertThat(runOn(topic, "info")).contains("writes position deletes").doesNotContain("convert");
+            producer.send(new ProducerRecord<>(topic, new byte[] {1}, new byte[] {2}));
+        }
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(runOn(topic, "verify"))
+                        .contains("Key index matches: 1 keys", "Sound: 1 rows + 1 replaced"));
+
+        runOn(topic, "pause", "--reason", "a test");
+        await().atMost(PATIENCE)
+                .until(() -> server.text("/metrics").contains("freshet_table_paused{topic=\"customers\"} 1.0"));
+        assertThat(runOn(topic, "reindex")).contains("Discarded the key index");
+        assertThat(runOn(topic, "verify")).contains("Key index skipped: the publisher has no complete index", "Sound:");
     }
 
     @Test

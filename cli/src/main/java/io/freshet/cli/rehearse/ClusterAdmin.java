@@ -28,7 +28,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.utils.Utils;
 
-/** What a rehearsal asks of a cluster. Calls block; errors are FreshetExceptions. Used by one thread. */
+/** What a rehearsal asks of a cluster. Calls block; errors are FreshetExceptions. Thread-safe. */
 public final class ClusterAdmin implements AutoCloseable {
     private final Admin admin;
 

@@ -23,6 +23,7 @@ record Copy(String topic, int partitions, TableName table, Map<String, String> s
     private static final String LAG = "table.lag.ms";
     private static final String FORMAT = "table.value.format";
     private static final int MAX_NAME = 200;
+    private static final int UPSERT_PARTITIONS = 3;
 
     /** The copy does without it: the steps move and kill the leader, which must be its publisher. */
     private static final String BROKERS = "table.brokers";
@@ -54,6 +55,18 @@ record Copy(String topic, int partitions, TableName table, Map<String, String> s
         settings.put("table.errors", "table");
         String name = original.substring(0, Math.min(original.length(), MAX_NAME)) + "-rehearsal-" + id;
         return new Copy(name, partitions, new TableName(List.of(namespace, "copy")), settings);
+    }
+
+    /** An upsert table of strings, in a namespace of its own, that deletes rows in the way that the settings of this copy select. */
+    Copy forUpserts() {
+        Map<String, String> own = new HashMap<>(settings);
+        own.keySet().retainAll(List.of(ENABLE, LAG, "table.name", "table.deletes", "table.format.version"));
+        String namespace = settings.get("table.namespace") + "_upserts";
+        own.put("table.namespace", namespace);
+        own.put("table.mode", "upsert");
+        own.put("table.key.format", "string");
+        own.put(FORMAT, "string");
+        return new Copy(topic + "-upserts", UPSERT_PARTITIONS, new TableName(List.of(namespace, "copy")), own);
     }
 
     String format() {

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.rehearse;
 
+import io.freshet.cli.table.ClusterIndexes;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
+import io.freshet.table.IndexCheck;
 import io.freshet.table.OtherEngine;
 import io.freshet.table.TableReport;
+import io.freshet.table.TableReport.IndexReport;
 import io.freshet.table.TableReport.PartitionReport;
 import io.freshet.table.TableSnapshot;
 import io.freshet.table.Tables;
@@ -20,6 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
 
 /** The steps of a rehearsal, each of which says what was seen. They run one after another while records keep coming. */
@@ -57,7 +61,7 @@ final class Rehearsal {
     }
 
     /** Waits until all that is in the topic now is in the table, too. */
-    private String awaitNow() {
+    String awaitNow() {
         Map<Integer, Long> ends = ends();
         double seconds = patience.await("the table has not caught up", () -> isUpTo(ends, engine.progress()));
         return Patience.seconds(seconds);
@@ -129,7 +133,8 @@ final class Rehearsal {
                 + " records rejected";
     }
 
-    String kill(Killing killing) {
+    /** @param beforeKill gets the ID of the broker */
+    String kill(Killing killing, IntConsumer beforeKill) {
         int spared = killing.spared();
         int leader = admin.leader(copy.topic());
         if (leader == spared) {
@@ -140,6 +145,7 @@ final class Rehearsal {
             moveTo(leader);
         }
         int victim = leader;
+        beforeKill.accept(victim);
         long refused = writer.refused();
         killing.kill(victim);
         AtomicInteger successor = new AtomicInteger();
@@ -179,7 +185,7 @@ final class Rehearsal {
                         .orElse("");
     }
 
-    private double moveTo(int broker) {
+    double moveTo(int broker) {
         return admin.move(copy.topic(), copy.partitions(), broker, patience);
     }
 
@@ -252,7 +258,6 @@ final class Rehearsal {
     }
 
     String backfill(TableCommands commands) {
-        requireAppend();
         TableCommands.Answer done = commands.run("backfill", "--from", "100");
         if (done.code() != 0) {
             throw Outcome.failed("freshet table backfill failed: " + done.error());
@@ -263,7 +268,6 @@ final class Rehearsal {
 
     /** While it runs, if it does not end before. */
     String abortBackfill(TableCommands commands) {
-        requireAppend();
         for (int attempt = 0; attempt < ABORTS; attempt++) {
             CompletableFuture<TableCommands.Answer> backfill = new CompletableFuture<>();
             Threads.newThread("rehearsal-backfill", () -> {
@@ -291,17 +295,15 @@ final class Rehearsal {
         throw Outcome.leftOut("all " + ABORTS + " backfills finished before they could be aborted");
     }
 
-    private void requireAppend() {
-        if (copy.settings().getOrDefault("table.mode", "append").equals("upsert")) {
-            throw Outcome.leftOut("backfill does not support upsert tables");
-        }
-    }
-
     /** With no record on its way any more. */
-    String verify(CatalogAddress http, Map<String, ?> client) {
+    String verify(CatalogAddress http, Map<String, ?> client, ClusterIndexes indexes) {
         writer.stop();
         awaitNow();
-        TableReport report = Tables.verify(http, copy.table(), Optional.of(client), copy.settings());
+        TableReport report = IndexCheck.addTo(
+                Tables.verify(http, copy.table(), Optional.of(client), copy.settings()),
+                http,
+                copy.table(),
+                indexes::scan);
         if (!report.findings().isEmpty()) {
             throw Outcome.failed(String.join("; ", report.findings()));
         }
@@ -315,7 +317,9 @@ final class Rehearsal {
             compared += one.compared();
             duplicates += one.duplicates();
         }
+        IndexReport index = report.index();
         return rows + " rows, " + duplicates + " duplicates, " + offsets + " offsets accounted for, " + compared
-                + " records compared with the topic";
+                + " records compared with the topic"
+                + (index == null ? "" : "; key index " + index.result() + ": " + index.detail());
     }
 }

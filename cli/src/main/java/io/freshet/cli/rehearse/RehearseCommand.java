@@ -10,6 +10,7 @@ import io.freshet.cli.http.HttpLogin;
 import io.freshet.cli.output.Printing;
 import io.freshet.cli.output.TextTable;
 import io.freshet.cli.table.ClientConfig;
+import io.freshet.cli.table.ClusterIndexes;
 import io.freshet.cli.table.StopSignal;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,8 @@ import picocli.CommandLine.Option;
             "Tests operations and failures on a copy of a topic and its table: a pause, a leader change, new columns,"
                     + " invalid records, compaction by another engine, a rollback and backfills. Records are produced"
                     + " throughout, and the last step verifies that each was published exactly once.",
+            "A second table with generated upserts undergoes the same failures. After each, its rows are compared with"
+                    + " the acknowledged records.",
             "The original topic is only read. Its newest 1,000 records are written to the copy repeatedly. The copy"
                     + " is deleted at the end, and on Ctrl-C.",
             "Exit codes: 0 no step failed, 1 a step failed, 2 could not run."
@@ -91,7 +95,7 @@ public final class RehearseCommand implements Callable<Integer> {
         List<Score> scores = new ArrayList<>();
         try (StopSignal stop = StopSignal.listen()) {
             try (ClusterAdmin admin = new ClusterAdmin(client.settings(bootstrap))) {
-                rehearse(admin, new Patience(stop::isGiven), scores);
+                rehearse(admin, stop::isGiven, scores);
             } catch (FreshetException e) {
                 if (e.kind() == ErrorKind.INTERNAL && !stop.isGiven()) {
                     throw e;
@@ -107,7 +111,7 @@ public final class RehearseCommand implements Callable<Integer> {
         return isHeld ? 0 : 1;
     }
 
-    private void rehearse(ClusterAdmin admin, Patience patience, List<Score> scores) {
+    private void rehearse(ClusterAdmin admin, BooleanSupplier isStopped, List<Score> scores) {
         Map<String, Object> settings = client.settings(bootstrap);
         int partitions = admin.describe(topic).partitions().size();
         List<ConsumerRecord<byte[], byte[]>> sample = Sample.of(settings, topic, partitions);
@@ -118,30 +122,43 @@ public final class RehearseCommand implements Callable<Integer> {
         print.table(scorecard);
         HttpLogin login = HttpLogin.of(client.file().orElse(null));
         CatalogAddress catalog = Catalogs.at(http, login);
-        try (OtherEngine engine = new OtherEngine(catalog, copy.table())) {
+        ClusterIndexes indexes = new ClusterIndexes(http, login, print::progress);
+        Copy keyed = copy.forUpserts();
+        try (OtherEngine engine = new OtherEngine(catalog, copy.table());
+                OtherEngine keyedEngine = new OtherEngine(catalog, keyed.table())) {
             engine.progress(); // before anything is made: is there a catalog?
             try {
                 admin.create(copy.topic(), partitions, copy.settings());
-                try (CopyWriter writer = new CopyWriter(settings, copy.topic(), sample)) {
-                    Rehearsal steps = new Rehearsal(copy, admin, engine, writer, patience);
-                    score(scores, "publish", steps::publish);
-                    score(scores, "pause, then catch up", steps::pause);
-                    score(scores, "move to another broker", steps::move);
-                    score(scores, "evolve the schema", steps::evolve);
-                    score(scores, "bad records", steps::sendBadRecords);
-                    score(scores, "compaction by others", steps::compact);
-                    score(scores, "roll back and replay", steps::rollBack);
-                    TableCommands commands = new TableCommands(options(copy));
-                    score(scores, "backfill from an offset", () -> steps.backfill(commands));
-                    score(scores, "abort a backfill", () -> steps.abortBackfill(commands));
-                    score(scores, "kill a broker", () -> steps.kill(new Killing(killWith, http, login)));
+                admin.create(keyed.topic(), keyed.partitions(), keyed.settings());
+                try (CopyWriter writer = new CopyWriter(settings, new SampleWorkload(copy.topic(), sample));
+                        UpsertRehearsal upserts =
+                                new UpsertRehearsal(keyed, admin, keyedEngine, settings, indexes, isStopped)) {
+                    Rehearsal steps = new Rehearsal(copy, admin, engine, writer, new Patience(isStopped));
+                    upserts.startFaults(new TableCommands(options(keyed)));
+                    runFaults(steps, new TableCommands(options(copy)), scores);
+                    upserts.faultScores().forEach(score -> report(scores, score));
+                    Killing killing = new Killing(killWith, http, login);
+                    score(scores, "kill a broker", () -> steps.kill(killing, upserts::moveTo));
                     score(scores, "cost", () -> steps.cost(lagMs(original)));
-                    score(scores, "each record once", () -> steps.verify(catalog, settings));
+                    report(scores, upserts.verify(catalog, settings));
+                    score(scores, "each record once", () -> steps.verify(catalog, settings, indexes));
                 }
             } finally {
-                cleanUp(admin, engine, copy);
+                cleanUp(admin, Map.of(copy, engine, keyed, keyedEngine));
             }
         }
+    }
+
+    private void runFaults(Rehearsal steps, TableCommands commands, List<Score> scores) {
+        score(scores, "publish", steps::publish);
+        score(scores, "pause, then catch up", steps::pause);
+        score(scores, "move to another broker", steps::move);
+        score(scores, "evolve the schema", steps::evolve);
+        score(scores, "bad records", steps::sendBadRecords);
+        score(scores, "compaction by others", steps::compact);
+        score(scores, "roll back and replay", steps::rollBack);
+        score(scores, "backfill from an offset", () -> steps.backfill(commands));
+        score(scores, "abort a backfill", () -> steps.abortBackfill(commands));
     }
 
     private static long lagMs(Map<String, String> settings) {
@@ -149,18 +166,12 @@ public final class RehearseCommand implements Callable<Integer> {
     }
 
     private void score(List<Score> scores, String step, Supplier<String> work) {
-        long beganNs = System.nanoTime();
-        String result = Score.HELD;
-        String evidence;
-        try {
-            evidence = work.get();
-        } catch (Outcome e) {
-            result = e.result();
-            evidence = String.valueOf(e.getMessage());
-        }
-        Score score = new Score(step, result, Patience.since(beganNs), evidence);
+        report(scores, Score.of(step, work));
+    }
+
+    private void report(List<Score> scores, Score score) {
         scores.add(score);
-        scorecard.row(step, result, Patience.seconds(score.seconds()), evidence);
+        scorecard.row(score.step(), score.result(), Patience.seconds(score.seconds()), score.evidence());
         print.table(scorecard);
     }
 
@@ -175,25 +186,30 @@ public final class RehearseCommand implements Callable<Integer> {
      * The table is complete first and then has no topic, so that nobody writes it any more. A round that was on its way may make it anew:
      * it is gone when it stays so.
      */
-    private void cleanUp(ClusterAdmin admin, OtherEngine engine, Copy copy) {
+    private void cleanUp(ClusterAdmin admin, Map<Copy, OtherEngine> copies) {
         Patience patience = new Patience(() -> false);
+        copies.forEach((copy, engine) -> {
+            try {
+                Map<Integer, Long> ends = admin.ends(copy.topic(), copy.partitions());
+                patience.tryFor(QUIET_SECONDS, () -> Rehearsal.isUpTo(ends, engine.progress()));
+            } catch (FreshetException e) {
+                // It is deleted as it is.
+            }
+        });
         try {
-            Map<Integer, Long> ends = admin.ends(copy.topic(), copy.partitions());
-            patience.tryFor(QUIET_SECONDS, () -> Rehearsal.isUpTo(ends, engine.progress()));
-        } catch (FreshetException e) {
-            // It is deleted as it is.
-        }
-        try {
-            admin.delete(List.of(copy.topic()));
+            copies.keySet().forEach(copy -> admin.delete(List.of(copy.topic())));
             for (int looks = 0; looks < LOOKS; looks++) {
-                if (engine.drop()) {
-                    looks = 0;
+                for (OtherEngine engine : copies.values()) {
+                    if (engine.drop()) {
+                        looks = 0;
+                    }
                 }
                 patience.sleep(LOOK_MS);
             }
         } catch (RuntimeException e) {
-            print.progress("freshet: Failed to delete the copy completely (" + e.getMessage() + "); delete the topic "
-                    + copy.topic() + " and the table " + copy.table() + " manually");
+            copies.keySet()
+                    .forEach(copy -> print.progress("freshet: Failed to delete the copy completely (" + e.getMessage()
+                            + "); delete the topic " + copy.topic() + " and the table " + copy.table() + " manually"));
         }
     }
 }

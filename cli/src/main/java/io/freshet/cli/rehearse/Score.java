@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.rehearse;
 
+import java.util.function.Supplier;
+
 /**
  * How one step of a rehearsal went.
  *
@@ -11,4 +13,15 @@ record Score(String step, String result, double seconds, String evidence) {
     static final String HELD = "held";
     static final String FAILED = "failed";
     static final String LEFT_OUT = "left out";
+
+    /** Runs a step, which returns its evidence or throws an {@link Outcome}. */
+    static Score of(String step, Supplier<String> work) {
+        long beganNs = System.nanoTime();
+        try {
+            String evidence = work.get();
+            return new Score(step, HELD, Patience.since(beganNs), evidence);
+        } catch (Outcome e) {
+            return new Score(step, e.result(), Patience.since(beganNs), String.valueOf(e.getMessage()));
+        }
+    }
 }

@@ -9,8 +9,11 @@ import io.freshet.cli.output.Printing;
 import io.freshet.cli.output.TextTable;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.table.IndexStatus;
+import io.freshet.table.IndexCheck;
 import io.freshet.table.TableRange;
 import io.freshet.table.TableReport;
+import io.freshet.table.TableReport.IndexReport;
 import io.freshet.table.TableReport.PartitionReport;
 import io.freshet.table.Tables;
 import io.freshet.table.catalog.Warehouse;
@@ -31,6 +34,7 @@ import picocli.CommandLine.Option;
             "Reads every row of a table and verifies that each offset is accounted for exactly once: as a row, a"
                     + " replaced row, a dead letter, a skipped record, a gap or a lost record.",
             "With --bootstrap-server, also compares the table with each record that is still in the topic.",
+            "For an upsert table, also compares the publisher's key index with the table.",
             "Exit codes: 0 the table is valid, 1 problems were found, 2 could not run."
         },
         mixinStandardHelpOptions = true,
@@ -101,7 +105,7 @@ final class VerifyCommand implements Callable<Integer> {
         ClusterRegistry builtIn = new ClusterRegistry(Where.address(where), login);
         boolean isLocal = where != null && where.warehouse != null;
         try (Warehouse warehouse = Where.open(where, login)) {
-            return Tables.verify(
+            TableReport report = Tables.verify(
                     warehouse,
                     which.name(),
                     range,
@@ -110,6 +114,13 @@ final class VerifyCommand implements Callable<Integer> {
                     rows -> isLocal
                             ? rows
                             : rows.withBuiltIn(topic -> builtIn.requireUsedBy(topic, cluster.orElseThrow())));
+            return IndexCheck.addTo(
+                    report,
+                    warehouse,
+                    which.name(),
+                    topic -> isLocal
+                            ? IndexStatus.unavailable("only the indexes of brokers can be compared")
+                            : new ClusterIndexes(Where.address(where), login, print::progress).scan(topic));
         }
     }
 
@@ -152,6 +163,10 @@ final class VerifyCommand implements Callable<Integer> {
                     bootstrap == null ? "-" : one.compared());
         }
         print.table(partitions);
+        IndexReport index = report.index();
+        if (index != null) {
+            print.text("Key index %s: %s", index.result(), index.detail());
+        }
         report.findings().forEach(finding -> print.text("%s", finding));
         if (report.findings().isEmpty()) {
             print.text(

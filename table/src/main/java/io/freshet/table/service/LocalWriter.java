@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.service;
 
+import io.freshet.common.table.IndexAction;
+import io.freshet.common.table.IndexStatus;
 import io.freshet.common.table.TableHost;
 import io.freshet.common.table.TopicTable;
 import io.freshet.table.CommitListener;
@@ -10,6 +12,7 @@ import io.freshet.table.Tables;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.cpu.CpuGovernor;
 import io.freshet.table.cpu.RoundPacing;
+import io.freshet.table.index.IndexSummary;
 import io.freshet.table.index.KeyIndexes;
 import io.freshet.table.rows.WriterMemory;
 import io.freshet.table.split.WriteResult;
@@ -20,6 +23,7 @@ import io.freshet.table.upkeep.Upkeep;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.apache.iceberg.Table;
 
 /** Writes tables in this process, on the caller's thread. */
 final class LocalWriter implements TableWriter {
@@ -94,6 +98,19 @@ final class LocalWriter implements TableWriter {
         WriterMemory.divideAmong(host.writerSlots());
         governor.runMaintenance(() -> Tables.maintain(
                 warehouse.forTopic(topic), TopicSettings.of(topic).table(), upkeep));
+    }
+
+    @Override
+    public IndexStatus index(TopicTable topic, IndexAction action) {
+        Table table =
+                warehouse.findOwned(TopicSettings.of(topic).table(), topic).orElse(null);
+        if (table == null) {
+            return IndexStatus.unavailable("the table has not been created yet");
+        } else if (action == IndexAction.SCAN) {
+            return governor.runBehind(() -> IndexSummary.ofIndex(indexes, table));
+        }
+        indexes.discard(table);
+        return IndexStatus.DISCARDED;
     }
 
     @Override
