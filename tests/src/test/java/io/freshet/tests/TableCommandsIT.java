@@ -14,8 +14,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,6 +133,14 @@ class TableCommandsIT {
                             .containsPattern("Not readable: .*Snowflake"));
             assertThat(runOn(topic, "verify")).doesNotContain("Key index");
 
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
+                AlterConfigOp unset =
+                        new AlterConfigOp(new ConfigEntry("table.deletes", ""), AlterConfigOp.OpType.DELETE);
+                admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(unset)))
+                        .all()
+                        .get();
+            }
             runOn(topic, "convert");
             assertThat(runOn(topic, "info")).contains("writes position deletes").doesNotContain("convert");
             producer.send(new ProducerRecord<>(topic, new byte[] {1}, new byte[] {2}));

@@ -63,7 +63,7 @@ final class InfoCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     InfoCommand() {}
 
-    /** A {@link io.freshet.common.table.TableState} with the table's wrong columns and readers, which a broker of an earlier release omits. */
+    /** A {@link io.freshet.common.table.TableState} with the table's wrong columns, readers and writers, which a broker of an earlier release omits. */
     record Info(
             String topic,
             String table,
@@ -80,7 +80,9 @@ final class InfoCommand implements Callable<Integer> {
             String rewriteCommand,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            TableReaders readers) {}
+            TableReaders readers,
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int writers) {}
 
     @Override
     public Integer call() {
@@ -119,7 +121,8 @@ final class InfoCommand implements Callable<Integer> {
                 info.committedAtMs(),
                 info.wrongColumns(),
                 info.rewriteCommand() + " --http " + http + " --bootstrap-server HOST:PORT",
-                info.readers());
+                info.readers(),
+                info.writers());
     }
 
     /** In a list of all tables, those that every engine reads are omitted. */
@@ -167,15 +170,16 @@ final class InfoCommand implements Callable<Integer> {
     }
 
     private static TextTable rows(List<Info> states) {
-        TextTable rows =
-                new TextTable(left("TOPIC"), left("TABLE"), left("STATUS"), right("ROWS"), left("LAST COMMIT"));
+        TextTable rows = new TextTable(
+                left("TOPIC"), left("TABLE"), left("STATUS"), right("ROWS"), left("LAST COMMIT"), right("WRITERS"));
         for (Info state : states) {
             rows.row(
                     state.topic(),
                     state.table(),
                     state.status(),
                     state.rows(),
-                    state.committedAtMs() == 0 ? "-" : Instant.ofEpochMilli(state.committedAtMs()));
+                    state.committedAtMs() == 0 ? "-" : Instant.ofEpochMilli(state.committedAtMs()),
+                    state.writers() == 0 ? "-" : state.writers());
             if (!state.reason().isEmpty()) {
                 rows.note(state.reason());
             }

@@ -21,7 +21,7 @@ record EngineSupport(String name, Level plain, Level equality, Level positions, 
     static final List<EngineSupport> ALL = List.of(
             new EngineSupport("freshet query", TESTED, TESTED, TESTED, TESTED),
             new EngineSupport("Spark", TESTED, TESTED, TESTED, TESTED),
-            new EngineSupport("PyIceberg", TESTED, UNABLE, TESTED, UNKNOWN),
+            new EngineSupport("PyIceberg", TESTED, UNABLE, TESTED, TESTED),
             new EngineSupport("Trino", TESTED, TESTED, DOCUMENTED, UNKNOWN),
             new EngineSupport("DuckDB", DOCUMENTED, DOCUMENTED, DOCUMENTED, DOCUMENTED),
             new EngineSupport("Snowflake", DOCUMENTED, UNABLE, DOCUMENTED, DOCUMENTED),

@@ -75,6 +75,7 @@ export function Table({ name }) {
       ["Rows", count(summary.rows)],
       ["Last commit", commit(summary)],
       ["Time lag", late(summary), summary.waiting > 0 && `${plural(summary.waiting, "record")} not published yet`],
+      ["Writers", summary.writers > 0 ? count(summary.writers) : "unknown", "of the last commit"],
       ["Dead letters", count(details.deadLetterCount), details.deadLetters || "no records rejected"],
     ]} />
     <dl class="pairs"><dt>Catalog identifier</dt><dd>${summary.table}</dd><dt>Location</dt><dd>${summary.location || "none yet"}</dd></dl>

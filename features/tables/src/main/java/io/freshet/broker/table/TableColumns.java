@@ -8,6 +8,7 @@ import io.freshet.common.table.TopicTable;
 import io.freshet.common.table.WrongColumn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -19,22 +20,31 @@ record TableColumns(
         @JsonUnwrapped TableState state,
         List<WrongColumn> wrongColumns,
         String rewriteCommand,
-        @Nullable TableReaders readers) {
+        @Nullable TableReaders readers,
+        int writers) {
     /** Reads one table at a time, so that many tables do not fill the service's queue. */
     static CompletableFuture<List<TableColumns>> of(
-            List<TopicTable> tables, List<TableState> states, LazyTableService running) {
+            List<TopicTable> tables,
+            List<TableState> states,
+            Map<String, Integer> writerCounts,
+            LazyTableService running) {
         List<TableColumns> rows = new ArrayList<>();
         CompletableFuture<?> last = CompletableFuture.completedFuture(true);
         for (int i = 0; i < tables.size(); i++) {
             TopicTable table = tables.get(i);
             TableState state = states.get(i);
+            int writers = writerCounts.getOrDefault(table.topic(), 0);
             last = last.thenCompose(previous ->
                             TablePages.readable(state, () -> running.ask(service -> service.details(table))))
                     .handle((details, error) -> rows.add(
                             error == null
                                     ? new TableColumns(
-                                            state, details.wrongColumns(), details.rewriteCommand(), details.readers())
-                                    : new TableColumns(state, List.of(), "", null)));
+                                            state,
+                                            details.wrongColumns(),
+                                            details.rewriteCommand(),
+                                            details.readers(),
+                                            writers)
+                                    : new TableColumns(state, List.of(), "", null, writers)));
         }
         return last.thenApply(done -> rows);
     }

@@ -71,7 +71,9 @@ record TablePages(TableTopics topics, LazyTableService running, MissingPublisher
         }
         CompletableFuture<List<TableState>> states = states(seen);
         if ("columns".equals(call.parameters().get("with"))) {
-            return states.thenCompose(found -> TableColumns.of(seen, found, running));
+            return peers.writerCounts(seen)
+                    .thenCompose(
+                            writers -> states.thenCompose(found -> TableColumns.of(seen, found, writers, running)));
         }
         return "lag".equals(call.parameters().get("with")) ? states.thenCompose(found -> rows(seen, found)) : states;
     }
