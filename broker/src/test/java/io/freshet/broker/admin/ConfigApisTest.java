@@ -2,10 +2,12 @@
 package io.freshet.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.api.Rights;
 import io.freshet.broker.fake.ControlFixture;
 import io.freshet.broker.fake.MemoryPartitionLogs;
+import io.freshet.metadata.FreshetVersion;
 import io.freshet.protocol.Caller;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
@@ -215,6 +218,18 @@ class ConfigApisTest {
         assertThat(response.errors().values().iterator().next().error()).isEqualTo(Errors.NONE);
         assertThat(broker.cluster.image().configs().configMapForResource(TOPIC))
                 .containsExactly(Map.entry("segment.ms", "9"));
+    }
+
+    @Test
+    void aRangeOfTableBrokersIsRejectedWhileOldBrokersMayRun() {
+        ConfigChangeValidation validation = ConfigChangeValidation.of(broker.configs.values());
+        Map<String, String> range = Map.of("table.brokers", "100-");
+
+        validation.validateLevel(TOPIC, range, FreshetVersion.BROKER_RANGES);
+        validation.validateLevel(TOPIC, Map.of("table.brokers", "4,5"), FreshetVersion.TABLES);
+        assertThatThrownBy(() -> validation.validateLevel(TOPIC, range, FreshetVersion.TABLES))
+                .isInstanceOf(InvalidConfigurationException.class)
+                .hasMessageContaining("freshet.version=4");
     }
 
     @Test
