@@ -104,7 +104,10 @@ final class TablePublishers implements TableService {
         healthy = new RoundQueue(rounds, host.writerSlots(), healthyThreads, host.clock());
         slotMeters = WriterMeters.ofSlots(host.meters(), host.writerSlots(), healthy);
         tasks = new WriterTasks(
-                writer::write,
+                (topic, task, mustFinish) -> {
+                    useOwnLibraries();
+                    return writer.write(topic, task, mustFinish);
+                },
                 healthy,
                 taskThreads,
                 topic -> cluster.rejection(topic).or(writer::problem),
