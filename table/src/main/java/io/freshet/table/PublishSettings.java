@@ -77,8 +77,9 @@ public record PublishSettings(
 
     /** New tables get the first type mapping while the cluster has brokers of an earlier release, which write only equality deletes. */
     private DeleteMode newDeletes() {
-        boolean hasPositions = rows.mode() == TableMode.upsert && newMapping != TypeMapping.V1;
-        return rows.deletes().orElse(hasPositions ? DeleteMode.positions : DeleteMode.keys);
+        return rows.mode() == TableMode.upsert && newMapping != TypeMapping.V1
+                ? rows.deletes().orElse(DeleteMode.positions)
+                : DeleteMode.keys;
     }
 
     /** INVALID if the settings ask for other deletes than the table has. */
@@ -90,6 +91,7 @@ public record PublishSettings(
                     ErrorKind.INVALID,
                     RowSettings.DELETES + " is " + wanted + ", but the table " + table + " deletes rows by " + found
                             + ". Run freshet table convert --topic " + topic + " --deletes " + wanted
+                            + (newMapping == TypeMapping.V1 ? " after the upgrade of the cluster is complete" : "")
                             + ", or remove the setting");
         }
     }

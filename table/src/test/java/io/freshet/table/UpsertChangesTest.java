@@ -2,11 +2,13 @@
 package io.freshet.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.commit.Rearranging;
+import io.freshet.table.index.DeleteMode;
 import io.freshet.table.repair.Rewrite;
 import io.freshet.table.rows.RowKeys;
 import io.freshet.table.rows.Truncation;
@@ -26,11 +28,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@link UpsertModelTest} does not reach: missing rows, concurrent commits, and damage that verification must find. */
+@ParameterizedClass
+@EnumSource(DeleteMode.class)
 class UpsertChangesTest {
     private static final String UNCHANGED = "'body':'__debezium_unavailable_value'";
     private static final Map<String, String> NEW_KEY = Map.of("__debezium.newkey", "{\"id\":2}");
@@ -38,6 +45,9 @@ class UpsertChangesTest {
 
     @TempDir
     Path directory;
+
+    @Parameter
+    DeleteMode deletes = DeleteMode.positions;
 
     private final PublishedTopic orders = new PublishedTopic("json", "json");
     private Warehouse warehouse;
@@ -47,6 +57,7 @@ class UpsertChangesTest {
     @BeforeEach
     void open() {
         orders.settings.putAll(Map.of("table.mode", "upsert", "table.envelope", "debezium", "table.key.columns", "id"));
+        orders.settings.put("table.deletes", deletes.name());
         warehouse = Warehouse.create(directory);
     }
 
@@ -84,6 +95,7 @@ class UpsertChangesTest {
 
     @Test
     void aLookupSkipsOtherFilesAndKeepsExactTexts() throws IOException {
+        assumeTrue(deletes == DeleteMode.keys, "each publisher of this test builds a key index from all files");
         add("c", "'id':1,'body':0.5");
         Table table = publish();
         Path other =
@@ -262,6 +274,7 @@ class UpsertChangesTest {
 
     @Test
     void deleteFilesAreNotRemovedAfterARollback() throws IOException {
+        assumeTrue(deletes == DeleteMode.keys, "position deletes are removed together with their data files");
         add("c", "'id':1");
         publish();
         add("u", "'id':1");

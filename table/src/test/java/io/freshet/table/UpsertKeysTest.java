@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.schema.client.TestRegistry;
 import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.index.DeleteMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.iceberg.FileContent;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.IcebergGenerics;
@@ -22,15 +24,24 @@ import org.apache.iceberg.io.CloseableIterable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Keys are compared by value, and delete files use only columns that the specification allows. */
+@ParameterizedClass
+@EnumSource(DeleteMode.class)
 class UpsertKeysTest {
+    @Parameter
+    DeleteMode deletes = DeleteMode.positions;
+
     @TempDir
     Path directory;
 
-    private static PublishedTopic topic(String format, String keyColumns) {
+    private PublishedTopic topic(String format, String keyColumns) {
         PublishedTopic topic = new PublishedTopic(format, format);
-        topic.settings.putAll(Map.of("table.mode", "upsert", "table.key.columns", keyColumns));
+        topic.settings.putAll(
+                Map.of("table.mode", "upsert", "table.key.columns", keyColumns, "table.deletes", deletes.name()));
         return topic;
     }
 
@@ -48,13 +59,14 @@ class UpsertKeysTest {
         return values;
     }
 
-    private static Set<String> deleteColumns(Table table) throws IOException {
+    private void assertDeletesBy(Table table, String column) throws IOException {
         Set<String> columns = new HashSet<>();
-        tasks(table)
-                .forEach(task -> task.deletes()
-                        .forEach(file -> file.equalityFieldIds()
-                                .forEach(id -> columns.add(table.schema().findColumnName(id)))));
-        return columns;
+        tasks(table).stream()
+                .flatMap(task -> task.deletes().stream())
+                .filter(file -> file.content() == FileContent.EQUALITY_DELETES)
+                .forEach(file -> file.equalityFieldIds()
+                        .forEach(id -> columns.add(table.schema().findColumnName(id))));
+        assertThat(columns).isEqualTo(deletes == DeleteMode.keys ? Set.of(column) : Set.of());
     }
 
     static List<FileScanTask> tasks(Table table) throws IOException {
@@ -94,7 +106,7 @@ class UpsertKeysTest {
             items.topic.add(0, null, framed(renamed, 1, 1, 8));
             items.publish(warehouse);
             assertThat(values(items.table(warehouse))).containsExactlyInAnyOrder("4", "3");
-            assertThat(deleteColumns(items.table(warehouse))).containsExactly("hash");
+            assertDeletesBy(items.table(warehouse), "hash");
             assertThat(items.check(warehouse).findings()).isEmpty();
         }
     }
@@ -132,7 +144,7 @@ class UpsertKeysTest {
 
             Table table = items.table(warehouse);
             assertThat(values(table)).containsExactlyInAnyOrder("2", "4", "5");
-            assertThat(deleteColumns(table)).containsExactly("_row_key_1");
+            assertDeletesBy(table, "_row_key_1");
             assertThat(items.rows(warehouse).get(0)).contains("_row_key=mine");
             assertThat(items.check(warehouse).findings()).isEmpty();
         }
@@ -164,7 +176,7 @@ class UpsertKeysTest {
                 add(items, "{'a':0,'b':41}", "{'v':" + (v + 1) + "}");
                 items.publish(warehouse);
             }
-            assertThat(deleteColumns(items.table(warehouse))).containsExactly("_key");
+            assertDeletesBy(items.table(warehouse), "_key");
             UpsertModelTest.compact(items.table(warehouse));
             assertThat(items.check(warehouse).findings()).isEmpty();
             assertThat(values(items.table(warehouse))).containsExactlyInAnyOrder("2", "3");

@@ -91,6 +91,8 @@ class UpsertModelTest {
         random = new Random(seed * 7919L);
         type = TYPES.get(seed % TYPES.size());
         configure(seed % 2 == 0 ? 1 : 3);
+        table.settings.put("table.deletes", seed % 3 == 0 ? "keys" : "positions");
+        table.settings.put("table.format.version", seed % 3 == 2 ? "3" : "2");
         try (Warehouse warehouse = Warehouse.create(directory)) {
             for (int step = 0; step < 2; step++) {
                 for (int i = 0; i < 25; i++) {

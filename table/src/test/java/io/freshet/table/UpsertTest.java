@@ -4,10 +4,15 @@ package io.freshet.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.common.table.TopicTable;
 import io.freshet.table.catalog.FaultyWarehouse;
 import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.index.DeleteMode;
+import io.freshet.table.service.TopicSettings;
+import io.freshet.table.settings.RowSettings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.apache.iceberg.Table;
@@ -51,6 +56,40 @@ class UpsertTest {
             orders.settings.put("table.mode", "append");
             assertThatThrownBy(() -> orders.publish(warehouse))
                     .hasMessageContaining("is an upsert table with the key columns key");
+        }
+    }
+
+    @Test
+    void aNewTableDeletesPositionsUnlessTheClusterHasOldBrokers() {
+        Map<String, String> upsert = Map.of("table.mode", "upsert");
+        Map<String, String> mixed = Map.of("table.mode", "upsert", TopicTable.OLD_BROKERS, "true");
+
+        assertThat(TopicSettings.of(new TopicTable("t", "id", upsert))
+                        .newTable()
+                        .properties())
+                .containsEntry(DeleteMode.PROPERTY, "positions");
+        assertThat(TopicSettings.of(new TopicTable("t", "id", mixed)).newTable().properties())
+                .doesNotContainKey(DeleteMode.PROPERTY);
+        assertThatThrownBy(() -> RowSettings.of(Map.of("table.deletes", "keys")))
+                .hasMessageContaining("table.deletes applies only to upsert tables");
+    }
+
+    @Test
+    void anExistingTableKeepsItsDeletesAndRejectsAnotherSetting() {
+        PublishedTopic orders = topic("string", "string");
+        orders.settings.put("table.deletes", "keys");
+        try (Warehouse warehouse = Warehouse.create(folder)) {
+            for (int i = 0; i < 2; i++) {
+                orders.topic.add(0, "a", "1");
+                orders.publish(warehouse);
+                orders.settings.remove("table.deletes");
+            }
+            assertThat(orders.table(warehouse).currentSnapshot().summary())
+                    .containsEntry("total-equality-deletes", "1");
+
+            orders.settings.put("table.deletes", "positions");
+            assertThatThrownBy(() -> orders.publish(warehouse))
+                    .hasMessageContaining("Run freshet table convert --topic orders --deletes positions");
         }
     }
 

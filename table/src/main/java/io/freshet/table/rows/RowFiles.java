@@ -69,7 +69,9 @@ public final class RowFiles {
 
         Partitioner(FileShape shape, FileLimits limits) {
             this.shape = shape;
-            key = new PartitionKey(shape.spec(), shape.schema());
+            // After a widening, Iceberg keeps a transform that is bound to the old type until the table is loaded
+            // again.
+            key = new PartitionKey(shape.spec().toUnbound().bind(shape.schema(), true), shape.schema());
             wrapper = new InternalRecordWrapper(shape.schema().asStruct());
             maxPartitions = limits.maxPartitions(shape.schema());
         }

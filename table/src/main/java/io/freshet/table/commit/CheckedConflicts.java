@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.table.commit;
+
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.encryption.EncryptionManager;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.io.FileIO;
+import org.apache.iceberg.io.LocationProvider;
+
+/**
+ * Checks whether a reported conflict is with the commit itself, as when a proxy retries a request that has succeeded. Iceberg would treat the
+ * commit as failed, and delete the manifests that the table now refers to.
+ */
+record CheckedConflicts(TableOperations real) implements TableOperations {
+    @Override
+    public void commit(TableMetadata base, TableMetadata metadata) {
+        try {
+            real.commit(base, metadata);
+        } catch (CommitFailedException conflict) {
+            TableMetadata now;
+            try {
+                now = real.refresh();
+            } catch (RuntimeException e) {
+                throw new CommitStateUnknownException(e);
+            }
+            if (now != null && now.snapshot(metadata.currentSnapshot().snapshotId()) != null) {
+                throw new CommitStateUnknownException(conflict);
+            }
+            throw conflict;
+        }
+    }
+
+    @Override
+    public TableMetadata current() {
+        return real.current();
+    }
+
+    @Override
+    public TableMetadata refresh() {
+        return real.refresh();
+    }
+
+    @Override
+    public FileIO io() {
+        return real.io();
+    }
+
+    @Override
+    public EncryptionManager encryption() {
+        return real.encryption();
+    }
+
+    @Override
+    public String metadataFileLocation(String fileName) {
+        return real.metadataFileLocation(fileName);
+    }
+
+    @Override
+    public LocationProvider locationProvider() {
+        return real.locationProvider();
+    }
+
+    @Override
+    public TableOperations temp(TableMetadata uncommitted) {
+        return real.temp(uncommitted);
+    }
+
+    @Override
+    public long newSnapshotId() {
+        return real.newSnapshotId();
+    }
+
+    @Override
+    public boolean requireStrictCleanup() {
+        return real.requireStrictCleanup();
+    }
+}
