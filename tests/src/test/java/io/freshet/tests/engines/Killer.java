@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.engines;
 
-import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.tests.FreshetProcess;
@@ -11,11 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystems;
 import java.nio.file.Path;
-import java.nio.file.WatchEvent;
-import java.nio.file.WatchKey;
-import java.nio.file.WatchService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +20,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 
 /** Kills brokers and their writer processes in the middle of a commit, and deletes key indexes. Used by one thread. */
 final class Killer {
@@ -54,8 +48,8 @@ final class Killer {
                 .ignoreExceptions()
                 .until(() -> committer(topic), Optional::isPresent)
                 .orElseThrow();
-        Optional<String> file =
-                awaitFile(data, name -> isCommitter || History.writerOf(name).orElse(committer) != committer);
+        Optional<String> file = NewFiles.await(
+                data, AIM_TIMEOUT, name -> isCommitter || History.writerOf(name).orElse(committer) != committer);
         if (file.isEmpty()) {
             return false;
         }
@@ -104,30 +98,6 @@ final class Killer {
             }
         }
         return Optional.empty();
-    }
-
-    private static Optional<String> awaitFile(Path data, Predicate<String> isWanted)
-            throws IOException, InterruptedException {
-        try (WatchService watch = FileSystems.getDefault().newWatchService()) {
-            data.register(watch, ENTRY_CREATE);
-            for (File partition : Objects.requireNonNull(data.toFile().listFiles(File::isDirectory))) {
-                partition.toPath().register(watch, ENTRY_CREATE);
-            }
-            long endNanos = System.nanoTime() + AIM_TIMEOUT.toNanos();
-            while (System.nanoTime() < endNanos) {
-                WatchKey key = watch.poll(1, TimeUnit.SECONDS);
-                if (key != null) {
-                    for (WatchEvent<?> event : key.pollEvents()) {
-                        String name = String.valueOf(event.context());
-                        if (name.endsWith(".parquet") && isWanted.test(name)) {
-                            return Optional.of(name);
-                        }
-                    }
-                    key.reset();
-                }
-            }
-            return Optional.empty();
-        }
     }
 
     /** Deletes the key indexes of all brokers while they are in use. */

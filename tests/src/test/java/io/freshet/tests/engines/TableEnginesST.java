@@ -157,8 +157,6 @@ class TableEnginesST {
                         .open(topic.table())
                         .updateProperties()
                         .set("history.expire.max-snapshot-age-ms", "120000")
-                        // Without hashed directories, a few watches find each new file.
-                        .set("write.object-storage.enabled", "false")
                         .commit();
                 return true;
             });
