@@ -32,7 +32,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Spark, through the brokers' catalog, and DuckDB, over the files, read the rows that a consumer of the topic makes of its records. */
+/** Spark, through the brokers' catalog, and {@code freshet query} read the rows that a consumer of the topic makes of its records. */
 class SparkTablesST {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int KEYS = 24;
@@ -40,10 +40,12 @@ class SparkTablesST {
             List.of("plain", "Grüße 世界 🦆", "a/b=c%20+ ?#", "'\"\\\n\t\0", "=1+1", "", " ", "../..");
     private static final Instant FIRST_TIME = Instant.parse("2025-12-31T22:30:00.123Z");
 
-    /** Each topic's settings: both modes, and each transform of partitions. */
+    /** Each topic's settings: both modes, each kind of deletes, and each transform of partitions. */
     private static final Map<String, Map<String, String>> TOPICS = Map.of(
             "plain", Map.of(),
             "upserts", Map.of("table.mode", "upsert"),
+            "upserts_v3", Map.of("table.mode", "upsert", "table.format.version", "3"),
+            "upserts_by_key", Map.of("table.mode", "upsert", "table.deletes", "keys"),
             "upserts_by_day", Map.of("table.mode", "upsert", "table.partition.by", "day(_kafka.timestamp)"),
             "by_text", Map.of("table.partition.by", "text, year(_kafka.timestamp)"),
             "by_bucket", Map.of("table.partition.by", "bucket(3, id), month(_kafka.timestamp)"),
@@ -88,7 +90,7 @@ class SparkTablesST {
                 eventually(() -> assertThat(bySpark(spark, ROW.formatted("unix_millis", 0), topic))
                         .as(topic)
                         .containsExactlyInAnyOrderElementsOf(consumed));
-                assertThat(byDuckDb(brokers, topic)).as(topic).containsExactlyInAnyOrderElementsOf(consumed);
+                assertThat(byQuery(brokers, topic)).as(topic).containsExactlyInAnyOrderElementsOf(consumed);
                 // Spark opens only the files whose partitions can hold this row.
                 String condition = " where id = 17 and text like 'Grü%' and _kafka.timestamp = timestamp_millis("
                         + timeMs(17) + ")";
@@ -176,7 +178,7 @@ class SparkTablesST {
                 .collectAsList();
     }
 
-    private static List<String> byDuckDb(ThreeBrokers brokers, String topic) throws IOException, InterruptedException {
+    private static List<String> byQuery(ThreeBrokers brokers, String topic) throws IOException, InterruptedException {
         return JSON.readTree(brokers.query("select " + ROW.formatted("epoch_ms", 1) + " as line from topics." + topic))
                 .findValuesAsText("line");
     }
