@@ -27,8 +27,8 @@ public final class BackgroundJvm {
     private static final List<String> BATCH_POLICY = List.of("chrt", "--batch", "0");
 
     /** Options that the JVM reads before any code runs. Others may hold secrets, or name ports and files that are this process's. */
-    private static final Pattern EARLY_OPTION =
-            Pattern.compile("(--add-|--enable-native|--sun-misc|-D(java|user|file|sun)\\.).*");
+    private static final Pattern EARLY_OPTION = Pattern.compile(
+            "(--add-|--enable-native|--sun-misc|-XX:TieredStopAtLevel|-XX:ReservedCodeCacheSize|-D(java|user|file|sun)\\.).*");
 
     private static final List<String> OPTION_VARIABLES =
             List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
