@@ -11,6 +11,7 @@ import io.freshet.table.letters.LetterFilter;
 import io.freshet.table.repair.Backfill;
 import io.freshet.table.repair.LogPoint;
 import io.freshet.table.repair.Replay;
+import io.freshet.table.repair.Rewrite;
 import io.freshet.table.repair.TableRepair;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,6 +97,13 @@ final class RepairedTopic {
                 .backfill()
                 .run(topic.open(), LogPoint.parse(from), LogPoint.parse(to), () -> false, progress -> {})
                 .orElseThrow();
+    }
+
+    void rewrite(Warehouse warehouse) {
+        Rewrite rewrite =
+                new Rewrite(warehouse, "orders", PublishedTopic.NAME, published.settings, Randomness.secure());
+        assertThat(rewrite.run(topic.open(), new Rewrite.Accepted(false, false, true), () -> false, message -> {}))
+                .isPresent();
     }
 
     Map<Integer, Long> offsets(Warehouse warehouse) {

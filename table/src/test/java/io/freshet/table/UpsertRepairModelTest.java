@@ -3,13 +3,11 @@ package io.freshet.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.common.runtime.Randomness;
 import io.freshet.table.catalog.FaultyWarehouse;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.commit.RightOfWay;
 import io.freshet.table.index.DeleteMode;
 import io.freshet.table.repair.LogPoint;
-import io.freshet.table.repair.Rewrite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -166,19 +164,7 @@ class UpsertRepairModelTest {
                         snapshots.get(random.nextInt(snapshots.size())).id());
                 orders.backfill(warehouse, "earliest", "latest");
             }
-            default ->
-                assertThat(new Rewrite(
-                                        warehouse,
-                                        "orders",
-                                        PublishedTopic.NAME,
-                                        orders.published.settings,
-                                        Randomness.secure())
-                                .run(
-                                        orders.topic.open(),
-                                        new Rewrite.Accepted(false, false, true),
-                                        () -> false,
-                                        message -> {}))
-                        .isPresent();
+            default -> orders.rewrite(warehouse);
         }
         orders.assertMode(warehouse);
     }

@@ -12,13 +12,20 @@ import io.freshet.table.repair.LogPoint;
 import io.freshet.table.repair.Replay;
 import io.freshet.table.upkeep.DeleteConversion;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.Table;
 import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.types.Types;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -293,26 +300,12 @@ class UpsertRepairTest {
         String large = "a".repeat(1 << 20);
         IntStream.range(0, 52).forEach(id -> write(id, large));
         publishAndFix();
-        Runnable[] publisher = {
-            () -> {
-                delete(7);
-                write(8, "new");
-                orders.published.publish(warehouse);
-            }
-        };
 
-        Backfill.Done done = orders.repair(warehouse)
-                .backfill()
-                .run(
-                        orders.topic.open(),
-                        LogPoint.parse("earliest"),
-                        LogPoint.parse("latest"),
-                        () -> false,
-                        progress -> {
-                            publisher[0].run();
-                            publisher[0] = () -> {};
-                        })
-                .orElseThrow();
+        Backfill.Done done = backfill(() -> {
+            delete(7);
+            write(8, "new");
+            orders.published.publish(warehouse);
+        });
 
         assertThat(done.rows()).isEqualTo(50);
         assertThat(orders.published.table(warehouse).currentSnapshot().summary().get("added-data-files"))
@@ -321,6 +314,65 @@ class UpsertRepairTest {
                 .hasSize(51)
                 .doesNotHaveDuplicates()
                 .doesNotContain("7");
+    }
+
+    @Test
+    void aRowIsNotReplacedIfLogCompactionRemovesItsRecordDuringTheRepair() {
+        orders.topic.isCompacted = true;
+        write(1, "old");
+        publishAndFix();
+
+        backfill(() -> {
+            write(1, "new");
+            orders.published.publish(warehouse);
+            write(1, "unpublished");
+            orders.topic.compactAway(0, 0);
+            orders.topic.compactAway(0, 1);
+        });
+
+        assertThat(rows()).containsExactly("1 new");
+    }
+
+    /** Runs {@code meanwhile} once, after the first records were read. */
+    private Backfill.Done backfill(Runnable meanwhile) {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        return orders.repair(warehouse)
+                .backfill()
+                .run(
+                        orders.topic.open(),
+                        LogPoint.parse("earliest"),
+                        LogPoint.parse("latest"),
+                        () -> false,
+                        progress -> {
+                            if (!hasRun.getAndSet(true)) {
+                                meanwhile.run();
+                            }
+                        })
+                .orElseThrow();
+    }
+
+    @Test
+    void aRewriteRemovesADuplicateRowThatBlocksABackfill() throws IOException {
+        write(1, "twice");
+        publishAndFix();
+        Table table = orders.published.table(warehouse);
+        try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
+            DataFile file = tasks.iterator().next().file();
+            String copy = file.location() + ".copy.parquet";
+            Files.copy(Path.of(URI.create(file.location())), Path.of(URI.create(copy)));
+            table.newAppend()
+                    .appendFile(DataFiles.builder(table.spec())
+                            .copy(file)
+                            .withPath(copy)
+                            .build())
+                    .commit();
+        }
+        assertThatThrownBy(() -> backfill(() -> {})).hasMessageContaining("two rows with the key");
+
+        orders.rewrite(warehouse);
+
+        assertThat(rows()).containsExactly("1 twice");
+        orders.assertValid(warehouse);
     }
 
     private List<Path> dataFiles() throws IOException {

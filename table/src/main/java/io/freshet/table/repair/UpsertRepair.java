@@ -66,6 +66,7 @@ final class UpsertRepair implements AutoCloseable {
     private final Places retained = new Places();
 
     private TablePosition position;
+    private long recordsRead;
     private long oldestSelectedMs = Long.MAX_VALUE;
 
     /** @param position the latest result of {@link Corrector#begin} */
@@ -201,6 +202,7 @@ final class UpsertRepair implements AutoCloseable {
         PublishedLog published = new PublishedLog(log, head().partitions());
         boolean isRead = published.readFrom(starts, history::deletedBefore, isStopped, records -> {
             records.forEach(record -> retain(KeyHistory.place(record)));
+            recordsRead += records.size();
             history.follow(
                     records.stream()
                             .filter(record -> !counts.isLetter(KeyHistory.place(record)))
@@ -290,16 +292,20 @@ final class UpsertRepair implements AutoCloseable {
                                 .getOrDefault(partition, PartitionProgress.at(progress.start()))
                                 .next()));
         counts.advance(head());
+        long readBefore = recordsRead;
         Object version = history.version();
         boolean isRead = read(starts, this::published, offsets -> {});
         if (!version.equals(history.version())) {
             ranges.outdateAll();
         }
-        // Records that were deleted right after they were published have changed unknown rows.
-        return isRead
-                && log.ranges().entrySet().stream()
-                        .allMatch(range -> progress(range.getKey()).next() <= starts.getOrDefault(range.getKey(), 0L)
-                                || range.getValue().start() <= starts.getOrDefault(range.getKey(), Long.MAX_VALUE));
+        // Records that the topic has removed right after they were published have changed unknown rows.
+        return isRead && recordsRead - readBefore >= countRecords(head()) - countRecords(before);
+    }
+
+    private static long countRecords(StreamHead head) {
+        return head.partitions().values().stream()
+                .mapToLong(progress -> progress.rows() + progress.deadLetters() + progress.skipped())
+                .sum();
     }
 
     private void published(byte[] key, KeyEvent event) {
