@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DataFiles;
@@ -223,11 +223,11 @@ class CatalogDialectsTest {
         start(CatalogDialect.NESSIE, Map.of());
         publishOne();
         orders.topic.add(0, "k", "{\"id\": 1000}");
-        AtomicBoolean isOvertaken = new AtomicBoolean();
+        AtomicInteger calls = new AtomicInteger();
         Clock overtaking = new Clock() {
             @Override
             public long nanoTime() {
-                if (!isOvertaken.getAndSet(true)) {
+                if (calls.incrementAndGet() == 2) { // after the round has read its record
                     orders.publish(warehouse);
                 }
                 return 0;
