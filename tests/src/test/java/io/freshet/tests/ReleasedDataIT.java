@@ -220,9 +220,30 @@ class ReleasedDataIT {
                 .isEqualTo(LongStream.rangeClosed(1, 1001).boxed().toList());
     }
 
-    /** A broker of the release would write wrong rows to a table with the new column types. */
     @Test
     @Order(AFTER_READS + 1)
+    void theUpsertTableIsConvertedWhileItIsPublished() throws Exception {
+        List<Record> before = rows("stock");
+
+        assertThat(table("convert", "stock")).contains("now deletes rows by position");
+
+        assertThat(rows("stock")).containsExactlyInAnyOrderElementsOf(before);
+        try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {
+            producer.send(new ProducerRecord<>(
+                            "stock", bytes((String) before.get(0).getField("_key")), null))
+                    .get();
+        }
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(rows("stock"))
+                        .containsExactlyInAnyOrderElementsOf(before.subList(1, before.size())));
+        assertThat(table("convert", "stock")).contains("already deletes rows by position");
+        assertThat(table("verify", "stock")).contains("Sound: ");
+        assertThat(table("convert", "stock", "--deletes", "keys")).contains("deletes rows by key");
+    }
+
+    /** A broker of the release would write wrong rows to a table with the new column types. */
+    @Test
+    @Order(AFTER_READS + 2)
     void tablesGetTheNewColumnTypesOnlyAfterTheFeatureLevelIsRaised() throws Exception {
         String event = """
                 {"schema":{"type":"struct","fields":[{"type":"string","field":"op"},{"type":"struct","field":"after","fields":
@@ -277,7 +298,7 @@ class ReleasedDataIT {
                 """);
         List<String> all = new ArrayList<>(
                 List.of(command, "--topic", topic, "--http", server.http(), "--command-config", config.toString()));
-        if (!command.equals("info")) {
+        if (!command.equals("info") && !command.equals("convert")) {
             all.addAll(List.of("--bootstrap-server", saslAddress));
         }
         all.addAll(List.of(options));

@@ -3,6 +3,7 @@ package io.freshet.table.rows;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class DeletedKeys {
     private static final int MAX_KEYS = 200_000;
 
+    private final Turns turns = new Turns();
     private final Table table;
     private final Collection<FileScanTask> tasks;
     private final Map<FileScanTask, BitSet> deleted;
@@ -146,6 +148,7 @@ final class DeletedKeys {
                         rows.set(number);
                     }
                     number++;
+                    turns.step();
                 }
             }
         }

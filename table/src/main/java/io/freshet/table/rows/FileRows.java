@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
@@ -56,12 +57,14 @@ public final class FileRows {
             return;
         }
         int position = 0;
+        Turns turns = new Turns();
         try (CloseableIterable<Record> rows = open(table, task, columns)) {
             for (Record row : rows) {
                 if (!gone.get(position)) {
                     reader.accept(task, position, row);
                 }
                 position++;
+                turns.step();
             }
         } catch (IOException | UncheckedIOException e) {
             throw unreadable(table, e);
