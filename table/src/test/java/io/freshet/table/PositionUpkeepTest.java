@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -110,6 +111,28 @@ class PositionUpkeepTest {
         assertThat(new RightOfWay(table()).isAsked()).isFalse();
         check();
         update(KEYS);
+        check();
+    }
+
+    @ParameterizedTest
+    @EnumSource(DeleteMode.class)
+    void aConcurrentDeleteFileMayAlsoCoverFilesOutsideTheGroup(DeleteMode writtenAs) {
+        create(2, false, DeleteMode.positions);
+        for (int id = 0; id < 8; id += 2) {
+            put(id, id + 2);
+        }
+        meanwhile = () -> {
+            meanwhile = () -> {};
+            put(100, 110);
+            use(writtenAs);
+            delete(0);
+            delete(100);
+            orders.publish(fast);
+            use(DeleteMode.positions);
+        };
+
+        assertThat(compact(slow).filesBefore()).isEqualTo(4);
+
         check();
     }
 
