@@ -44,13 +44,20 @@ final class ConvertCommand implements Callable<Integer> {
             paramLabel = "KIND",
             defaultValue = "positions",
             description = "positions (default), or keys to write equality deletes again, which need no key index.")
-    DeleteMode deletes;
+    Kind kind;
+
+    /** The command line must load without Iceberg, which {@link DeleteMode} needs. */
+    enum Kind {
+        keys,
+        positions
+    }
 
     @SuppressWarnings("NullAway.Init")
     ConvertCommand() {}
 
     @Override
     public Integer call() {
+        DeleteMode deletes = DeleteMode.valueOf(kind.name());
         DeleteConversion.Done done;
         try (Warehouse warehouse = Where.open(where, login)) {
             done = Tables.convert(warehouse, which.name(), deletes);
@@ -69,6 +76,12 @@ final class ConvertCommand implements Callable<Integer> {
             print.text(
                     "%s now deletes rows by position; %d equality delete files were converted",
                     which.name(), done.equalityFilesBefore());
+        }
+        if (done.before() != done.after()) {
+            print.text(
+                    "If the topic sets table.deletes=%s, remove that setting: publishing is paused while it contradicts"
+                            + " the table",
+                    done.before());
         }
         print.json(done);
         return isIncomplete ? 1 : 0;
