@@ -237,9 +237,10 @@ class PositionUpkeepTest {
                 .doesNotHaveDuplicates();
     }
 
-    /** One Puffin file holds the vectors of several data files, and they become obsolete at different times. */
-    @Test
-    void expirationAndOrphanRemovalKeepLiveVectors() throws IOException {
+    /** Iceberg's own expiration would delete a Puffin file of two vectors when the first one is obsolete. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void expirationAndOrphanRemovalKeepLiveVectors(boolean isForeign) throws IOException {
         create(3, false, DeleteMode.positions);
         table().updateProperties()
                 .set("history.expire.max-snapshot-age-ms", "1")
@@ -251,13 +252,17 @@ class PositionUpkeepTest {
             ids.forEach(this::delete);
             orders.publish(fast);
         }
-        Upkeep.Done done = upkeep(Duration.ofSeconds(-10)).run(table(), Set.of());
-        assertThat(done.snapshotsExpired()).isPositive();
+        if (isForeign) {
+            table().expireSnapshots().commit();
+        } else {
+            upkeep(Duration.ofSeconds(-10)).run(table(), Set.of());
+        }
+        assertThat(table().snapshots()).hasSize(1);
         check();
         try (Stream<Path> files = Files.walk(directory)) {
             assertThat(files.filter(file -> file.toString().endsWith(".puffin")))
-                    .as("the first and the last one")
-                    .hasSize(2);
+                    .as("one for each data file; without orphan removal, also the one that the last commit replaced")
+                    .hasSize(isForeign ? 3 : 2);
         }
     }
 

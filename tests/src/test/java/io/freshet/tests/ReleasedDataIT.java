@@ -223,19 +223,16 @@ class ReleasedDataIT {
     @Test
     @Order(AFTER_READS + 1)
     void theUpsertTableIsConvertedWhileItIsPublished() throws Exception {
-        List<Record> before = rows("stock");
+        Map<Object, Object> expected = stock();
 
         assertThat(table("convert", "stock")).contains("now deletes rows by position");
 
-        assertThat(rows("stock")).containsExactlyInAnyOrderElementsOf(before);
+        assertThat(stock()).isEqualTo(expected);
+        assertThat(expected.remove("k2")).isNotNull();
         try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {
-            producer.send(new ProducerRecord<>(
-                            "stock", bytes((String) before.get(0).getField("_key")), null))
-                    .get();
+            producer.send(new ProducerRecord<>("stock", bytes("k2"), null)).get();
         }
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(rows("stock"))
-                        .containsExactlyInAnyOrderElementsOf(before.subList(1, before.size())));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(stock()).isEqualTo(expected));
         assertThat(table("convert", "stock")).contains("already deletes rows by position");
         assertThat(table("verify", "stock")).contains("Sound: ");
         assertThat(table("convert", "stock", "--deletes", "keys")).contains("deletes rows by key");
@@ -352,6 +349,10 @@ class ReleasedDataIT {
         try (Admin ann = new Clients(saslAddress, authentication).admin()) {
             return ann.describeCluster().clusterId().get();
         }
+    }
+
+    private static Map<Object, Object> stock() throws IOException {
+        return rows("stock").stream().collect(Collectors.toMap(row -> row.getField("_key"), row -> row.getField("n")));
     }
 
     /** Returns the columns of {@code rows.txt}: the row counts of the three tables and the sum of {@code n} in the upsert table. */

@@ -32,11 +32,13 @@ import org.apache.iceberg.io.OutputFileFactory;
 import org.apache.iceberg.parquet.Parquet;
 import org.apache.iceberg.types.Comparators;
 import org.apache.iceberg.types.Conversions;
+import org.apache.iceberg.util.Tasks;
+import org.apache.iceberg.util.ThreadPools;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes deletes by position: one file for each table partition in format version 2, and one Puffin file with a deletion vector for each data
+ * Writes deletes by position: one file for each table partition in format version 2, and a Puffin file with one deletion vector for each data
  * file in version 3. A vector supersedes all earlier position deletes of its data file, so the caller must add those too, and remove the
  * earlier vector in the same commit. Used by one thread.
  */
@@ -99,15 +101,28 @@ public final class PositionDeletes {
         }
     }
 
+    /** Vectors never share a file: snapshot expiration by Iceberg's library deletes a Puffin file as soon as one of its vectors has expired. */
     private List<DeleteFile> writeVectors() throws IOException {
-        DVFileWriter writer = Deletes.writeDVs(newFile(FileFormat.PUFFIN), location -> null);
-        byLocation.forEach((location, rows) -> {
-            FilePartition partition = FilePartition.of(table, schema, rows.file);
-            rows.positions.stream()
-                    .forEach(position -> writer.delete(location, position, partition.spec(), partition.values()));
-        });
+        List<Rows> all = List.copyOf(byLocation.values());
+        List<EncryptedOutputFile> outputs =
+                all.stream().map(any -> newFile(FileFormat.PUFFIN)).toList();
+        DeleteFile[] vectors = new DeleteFile[all.size()];
+        Tasks.range(all.size())
+                .executeWith(all.size() > 1 ? ThreadPools.getDeleteWorkerPool() : null)
+                .throwFailureWhenFinished()
+                .stopOnFailure()
+                .run(i -> vectors[i] = writeVector(all.get(i), outputs.get(i)), IOException.class);
+        return List.of(vectors);
+    }
+
+    private DeleteFile writeVector(Rows rows, EncryptedOutputFile output) throws IOException {
+        DVFileWriter writer = Deletes.writeDVs(output, location -> null);
+        FilePartition partition = FilePartition.of(table, schema, rows.file);
+        String location = rows.file.location();
+        rows.positions.stream()
+                .forEach(position -> writer.delete(location, position, partition.spec(), partition.values()));
         writer.close();
-        return writer.result().deleteFiles();
+        return writer.result().deleteFiles().get(0);
     }
 
     private List<DeleteFile> writeFiles() throws IOException {
