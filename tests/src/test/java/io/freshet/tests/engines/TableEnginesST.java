@@ -72,6 +72,7 @@ class TableEnginesST {
 
     private final Random random = new Random(SEED);
     private final Map<Topic, History> histories = new EnumMap<>(Topic.class);
+    private final List<String> differences = new ArrayList<>();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -137,6 +138,7 @@ class TableEnginesST {
             report(history(topic).toString());
         }
         report(killer.toString());
+        assertThat(differences).isEmpty();
         assertThat(killer.hasDeletedAnIndex()).isTrue();
     }
 
@@ -235,25 +237,38 @@ class TableEnginesST {
                             topic.topic(),
                             History.count(snapshot, SnapshotSummary.TOTAL_DATA_FILES_PROP),
                             History.count(snapshot, SnapshotSummary.TOTAL_POS_DELETES_PROP)));
-            consumed.assertSame(
-                    "spark, " + topic.topic(),
-                    spark.sql("select * from freshet.%s version as of %d"
-                            .formatted(topic.table(), snapshot.snapshotId())));
-            for (String engine : PythonEngines.NAMES) {
-                consumed.assertSame(
-                        engine + ", " + topic.topic(),
-                        PythonEngines.read(
-                                engine,
-                                "http://" + cluster.http(1) + "/iceberg",
-                                topic.topic(),
-                                snapshot.snapshotId()));
-            }
+            compareEngines(topic, snapshot.snapshotId(), consumed);
             assertThat(progress(warehouse.open(topic.table())).values().stream()
                             .mapToLong(PartitionProgress::deadLetters)
                             .sum())
                     .as("dead letters of %s", topic)
                     .isEqualTo(consumed.badRecords());
         }
+    }
+
+    /** A difference fails the test only at its end, so that the other engines show whether the table or one reader is wrong. */
+    private void compareEngines(Topic topic, long snapshotId, ConsumedRows consumed) {
+        String query = "select * from freshet.%s version as of %d".formatted(topic.table(), snapshotId);
+        compare("spark, " + topic.topic(), consumed, () -> spark.sql(query));
+        for (String engine : PythonEngines.NAMES) {
+            compare(
+                    engine + ", " + topic.topic(),
+                    consumed,
+                    () -> PythonEngines.read(engine, catalogUri(), topic.topic(), snapshotId));
+        }
+    }
+
+    private void compare(String reader, ConsumedRows consumed, Callable<List<String>> rows) {
+        try {
+            consumed.assertSame(reader, rows.call());
+        } catch (AssertionError | Exception e) {
+            report(reader + " FAILED: " + e);
+            differences.add(reader + ": " + e);
+        }
+    }
+
+    private String catalogUri() {
+        return "http://" + cluster.http(1) + "/iceberg";
     }
 
     private void verify(Topic topic) throws IOException, InterruptedException {
