@@ -44,7 +44,7 @@ def by_duckdb(table, snapshot_id):
     return db.execute(
         """select rows.* exclude (filename, file_row_number)
            from read_parquet(?, union_by_name = true, hive_partitioning = false, filename = true, file_row_number = true) rows
-           anti join deleted on rows.filename = deleted.file_path and rows.file_row_number = deleted.pos""",
+           anti join deleted on parse_filename(rows.filename) = parse_filename(deleted.file_path) and rows.file_row_number = deleted.pos""",
         [[task.file.file_path for task in tasks]],
     ).to_arrow_table().to_pylist()
 

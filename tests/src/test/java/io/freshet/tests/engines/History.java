@@ -19,7 +19,7 @@ import org.apache.iceberg.Table;
 
 /** What the snapshots of one table show, collected before they expire. */
 final class History {
-    private static final Pattern BROKER = Pattern.compile("-b(\\d+)-[^/]*\\.parquet$");
+    private static final Pattern BROKER = Pattern.compile("-b(\\d)-[^/]*\\.parquet$");
 
     private final Topic topic;
     private final Set<Long> seen = new HashSet<>();
