@@ -59,6 +59,7 @@ class TableEnginesST {
     private static final int KILLS = Integer.getInteger("freshet.table.kills", 8);
     private static final long SEED = Long.getLong("freshet.seed", 1);
     private static final int BROKERS = 3;
+    private static final int MIN_DELETES = 300;
     private static final int UNDONE_SNAPSHOTS = 8;
     private static final Map<String, String> SETTINGS = Map.of(
             "broker.session.timeout.ms",
@@ -224,13 +225,14 @@ class TableEnginesST {
             Snapshot snapshot;
             do {
                 traffic.start();
+                awaitTable(topic, "has deletes", table -> hasDeletes(topic, table.currentSnapshot()));
                 traffic.stop();
                 ConsumedRows rows = new ConsumedRows(cluster.bootstrap(), topic, values);
                 snapshot = awaitTable(topic, "has all records", table -> rows.isCoveredBy(progress(table)))
                         .currentSnapshot();
                 consumed = rows;
                 // Right after a compaction, there are no deletes that the engines could get wrong.
-            } while (topic.isUpsert && History.count(snapshot, SnapshotSummary.TOTAL_DELETE_FILES_PROP) == 0);
+            } while (!hasDeletes(topic, snapshot));
             history(topic).assertNoEqualityDeletes();
             report("Reading %s with %d data files and %d deleted positions"
                     .formatted(
@@ -244,6 +246,10 @@ class TableEnginesST {
                     .as("dead letters of %s", topic)
                     .isEqualTo(consumed.badRecords());
         }
+    }
+
+    private static boolean hasDeletes(Topic topic, Snapshot snapshot) {
+        return !topic.isUpsert || History.count(snapshot, SnapshotSummary.TOTAL_POS_DELETES_PROP) >= MIN_DELETES;
     }
 
     /** A difference fails the test only at its end, so that the other engines show whether the table or one reader is wrong. */
