@@ -5,6 +5,7 @@
 #   lag        the lag of one table under a steady producer, and that producer's p99 with and without the table
 #   freshness  the lag of many tables with few records
 #   clients    the effect of table writers on a light load; the broker uploads once per phase
+# Without an argument it runs the last two.
 # Environment variables (defaults in parentheses):
 #   ROWS          writers: size of the topic (2000000)
 #   RATE          lag: rows per second; use half of the result of "writers" (65000)
@@ -28,6 +29,10 @@ case ${1:-} in
     main=TablesBench tables=0
     if [ "$1" = freshness ]; then tables=${TABLES:-50}; fi
     arguments=("$tables" "${TAIL_RATE:-2}" "$seconds" "${ROUNDS:-5}" "$writer" "${LAG_MS:-60000}")
+    ;;
+  "")
+    "$0" freshness
+    NO_BUILD=1 exec "$0" clients
     ;;
   *)
     echo "Usage: tables.sh writers|committer|lag|freshness|clients" >&2
