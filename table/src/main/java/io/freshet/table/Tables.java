@@ -109,7 +109,11 @@ public final class Tables {
             Warehouse warehouse, TopicLog log, PublishSettings settings, WriteTask task, BooleanSupplier mustFinish) {
         Table table = warehouse.open(settings.table());
         RegistryWait wait = new RegistryWait(Clock.system(), mustFinish, true);
-        return new PartWriter(table, letters(warehouse, settings.table()), log, settings.rows(), Clock.system())
+        // A writer can outlive its topic and table, and must not create or claim their dead-letter table then.
+        Warehouse making = warehouse.makingTablesWhile(
+                () -> log.identity().id().equals(task.basis().topicId())
+                        && warehouse.find(settings.table()).map(Table::uuid).equals(Optional.of(table.uuid())));
+        return new PartWriter(table, letters(making, settings.table()), log, settings.rows(), Clock.system())
                 .write(task, () -> Decoders.of(settings.topic(), table, settings.rows(), wait), mustFinish);
     }
 

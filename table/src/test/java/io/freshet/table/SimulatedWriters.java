@@ -43,6 +43,7 @@ final class SimulatedWriters implements Writers, Clock {
     BiFunction<WriteTask, WriteResult, WriteResult> tamper = (task, result) -> result;
 
     int splitCommits;
+    int deferredSolos;
 
     enum Fault {
         NONE,
@@ -90,6 +91,11 @@ final class SimulatedWriters implements Writers, Clock {
             run(abandoned.remove(0), () -> false);
         }
         meanwhile.run();
+    }
+
+    @Override
+    public void deferSolo() {
+        deferredSolos++;
     }
 
     @Override

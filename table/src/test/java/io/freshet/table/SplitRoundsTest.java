@@ -2,12 +2,17 @@
 package io.freshet.table;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.schema.client.TestRegistry;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.index.KeyIndexes;
+import io.freshet.table.rows.CommitShare;
+import io.freshet.table.split.WriteResult;
+import io.freshet.table.split.WriteTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +61,10 @@ class SplitRoundsTest {
     }
 
     private void publish() {
+        publish(() -> false);
+    }
+
+    private void publish(BooleanSupplier isStopped) {
         new Publisher(
                         orders.table(warehouse),
                         Tables.letters(warehouse, PublishedTopic.NAME),
@@ -62,7 +73,7 @@ class SplitRoundsTest {
                         new PublisherParts(writers, indexes),
                         writers,
                         Randomness.secure())
-                .run(() -> false, commits::add);
+                .run(isStopped, commits::add);
     }
 
     private void change(int partition, String operation, String fields, Map<String, String> headers) {
@@ -129,6 +140,92 @@ class SplitRoundsTest {
         publish();
 
         assertEquals(List.of("[id=1, body=one]", "[id=3, body=three]", "[id=7, body=same]"), fields());
+    }
+
+    @Test
+    void aPublisherThatStopsAfterAHandBackLeavesTheSoloRoundToTheNext() throws IOException {
+        beginWithTwoRows();
+        change(0, "c", "'id':7,'body':'same'");
+        change(1, "u", "'id':7,'body':'same'");
+        AtomicBoolean isStopped = new AtomicBoolean();
+        writers.tamper = (task, result) -> {
+            isStopped.set(true);
+            return result;
+        };
+        int before = writers.deferredSolos;
+        publish(isStopped::get);
+
+        assertEquals(before + 1, writers.deferredSolos);
+    }
+
+    @Test
+    void aWriterThatOutlivesItsTableCreatesNoDeadLetterTable() throws IOException {
+        beginWithTwoRows();
+        orders.topic.add(0, 2_000, null, "not JSON", Map.of());
+        List<WriteTask> tasks = new ArrayList<>();
+        writers = new SimulatedWriters(
+                new Random(1),
+                (task, mustFinish) -> {
+                    tasks.add(task);
+                    throw new IllegalStateException("The committer dies");
+                },
+                () -> {});
+        assertThrows(IllegalStateException.class, this::publish);
+
+        BooleanSupplier dropsTable = () -> {
+            warehouse.drop(PublishedTopic.NAME);
+            return false;
+        };
+        assertThrows(
+                FreshetException.class,
+                () -> Tables.write(warehouse, orders.topic.open(), settings(), tasks.get(0), dropsTable));
+        assertTrue(warehouse.find(PublishedTopic.NAME.deadLetters()).isEmpty());
+    }
+
+    /** Returns the results of the writers. */
+    private List<WriteResult> publishWith(CommitShare share) {
+        List<WriteResult> results = new ArrayList<>();
+        writers = new SimulatedWriters(
+                new Random(1),
+                (task, mustFinish) -> {
+                    assertEquals(CommitShare.of(orders.table(warehouse).schema(), 2), task.share());
+                    WriteTask small =
+                            new WriteTask(task.id(), task.basis(), task.ranges(), task.applied(), task.maxMs(), share);
+                    results.add(Tables.write(warehouse, orders.topic.open(), settings(), small, () -> false));
+                    return results.get(results.size() - 1);
+                },
+                () -> {});
+        orders.settings.put("table.lag.ms", "60000");
+        publish();
+        return results;
+    }
+
+    @Test
+    void writersThatNeedMoreThanTheirShareOfFilesHandBack() throws IOException {
+        orders.settings.put("table.partition.by", "id");
+        orders.topic.add(0, 1_000, null, "{\"id\":0}", Map.of());
+        publish();
+        for (int i = 0; i < 12; i++) {
+            orders.topic.add(i % 2, 1_000, null, "{\"id\":" + i / 2 + "}", Map.of());
+        }
+        List<WriteResult> results = publishWith(new CommitShare(2, 1));
+
+        assertEquals(2, results.size());
+        results.forEach(result -> assertTrue(result.dataFiles().size() < 4, result.toString()));
+        assertEquals(13, fields().size());
+    }
+
+    @Test
+    void aWriterIsFullWithItsShareOfUpserts() {
+        beginWithTwoRows();
+        change(0, "u", "'id':1,'body':'newer'");
+        change(1, "u", "'id':3,'body':'newer'");
+
+        assertEquals(
+                List.of(WriteResult.Ending.FULL, WriteResult.Ending.FULL),
+                publishWith(new CommitShare(10, 1)).stream()
+                        .map(WriteResult::ending)
+                        .toList());
     }
 
     @Test

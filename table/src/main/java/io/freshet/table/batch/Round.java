@@ -281,6 +281,18 @@ public final class Round {
         return batch.isFull() || (letters != null && letters.isFull());
     }
 
+    /** The number of data files that the rows so far need. */
+    public int expectedFiles() {
+        return batch.expectedFiles();
+    }
+
+    /** The number of records that were applied to an upsert table; 0 for other tables. */
+    public long upserts() {
+        return isUpsert
+                ? counts.values().stream().mapToLong(count -> count.rows).sum()
+                : 0;
+    }
+
     /** Ends the file of dead letters; empty if there are none. */
     public Optional<String> finishLetters() {
         return Optional.ofNullable(letters).map(LetterFile::finish);

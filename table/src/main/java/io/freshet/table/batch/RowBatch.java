@@ -133,6 +133,10 @@ public final class RowBatch {
         return bytes;
     }
 
+    int expectedFiles() {
+        return rows.expectedFiles();
+    }
+
     /** Whether it is time to commit, however little time has passed. */
     boolean isFull() {
         return rows.isFull() || upserts.isFull();

@@ -255,10 +255,14 @@ public final class RowFiles {
 
     /** Whether the caller should commit now: more rows would make the commit too large, or split partitions into several files. */
     public boolean isFull() {
-        int files = Math.max(reserved.size(), fileCount + buffer.partitionCount());
         return sizeBytes() >= COMMIT_BYTES
                 || buffer.sizeBytes() >= limits.bufferBytes()
-                || (partitioner != null && files >= partitioner.maxPartitions);
+                || (partitioner != null && expectedFiles() >= partitioner.maxPartitions);
+    }
+
+    /** The number of files that the rows so far need. */
+    public int expectedFiles() {
+        return Math.max(reserved.size(), fileCount + buffer.partitionCount());
     }
 
     /** Writes the remaining rows. The files are durable afterward. */

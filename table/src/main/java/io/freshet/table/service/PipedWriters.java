@@ -44,6 +44,11 @@ final class PipedWriters implements Writers {
     }
 
     @Override
+    public void deferSolo() {
+        server.deferSolo(round);
+    }
+
+    @Override
     public void committed(Work work) {
         server.worked(
                 round,

@@ -84,6 +84,8 @@ public final class WriterCalls {
 
         void droppedWriter(long round, int index, String reason);
 
+        void deferSolo(long round);
+
         void worked(long round, long offsets, int writers, long writingNanos, long committingNanos);
 
         void heartbeat();

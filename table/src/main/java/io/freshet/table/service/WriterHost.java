@@ -196,6 +196,11 @@ final class WriterHost implements WriterCalls.OfServer {
     }
 
     @Override
+    public void deferSolo(long round) {
+        find(round).writers.deferSolo();
+    }
+
+    @Override
     public void worked(long round, long offsets, int writers, long writingNanos, long committingNanos) {
         Duration writing = Duration.ofNanos(writingNanos);
         find(round).writers.committed(new Writers.Work(offsets, writers, writing, Duration.ofNanos(committingNanos)));

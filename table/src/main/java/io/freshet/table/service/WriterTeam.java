@@ -22,6 +22,7 @@ final class WriterTeam {
     private final WriterCount count;
     private final AvoidedBrokers avoided;
     private @Nullable Session session;
+    private boolean isSoloDue;
     private volatile int size = 1;
 
     WriterTeam(TopicTable topic, Duration lag, WriterCount.Limits limits, WriterBrokers brokers, WriterMeters meters) {
@@ -77,7 +78,8 @@ final class WriterTeam {
                 settle(0);
                 demand = Math.max(demand, count.demand(backlog));
                 meters.demand(demand);
-                wanted = isClosed || avoided.contains(brokers.self()) ? 1 : count.wanted(backlog);
+                wanted = isClosed || isSoloDue || avoided.contains(brokers.self()) ? 1 : count.wanted(backlog);
+                isSoloDue = false;
             }
             if (wanted == 1) {
                 return List.of();
@@ -108,6 +110,13 @@ final class WriterTeam {
                 }
                 assigned = writers;
                 return List.copyOf(writers);
+            }
+        }
+
+        @Override
+        public void deferSolo() {
+            synchronized (WriterTeam.this) {
+                isSoloDue = true;
             }
         }
 

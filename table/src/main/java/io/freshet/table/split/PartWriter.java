@@ -28,6 +28,8 @@ import java.util.function.Supplier;
 import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.ContentFileParser;
 import org.apache.iceberg.Table;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,20 +109,38 @@ public final class PartWriter {
     /** @param next is kept at the first offsets that {@code round} does not account for */
     private Ending read(WriteTask task, Round round, Map<Integer, Long> next, BooleanSupplier mustFinish) {
         while (!isComplete(task, next) && !mustFinish.getAsBoolean()) {
-            Optional<Round.Rest> rest = round.addIndependent(log.poll(POLL));
+            List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records = log.poll(POLL);
             next.replaceAll((partition, before) -> log.position(partition));
-            if (rest.isPresent()) {
-                rest.get().records().forEach(record -> next.merge(record.partition(), record.offset(), Math::min));
-                return rest.get().needsColumns() ? Ending.NEEDS_COMMITTER : Ending.NEEDS_ALL_PARTITIONS;
+            int added = 0;
+            Optional<Ending> ending = Optional.empty();
+            while (added < records.size() && ending.isEmpty()) {
+                // Each record may need another file.
+                int end = added + Math.min(records.size() - added, task.share().files());
+                Optional<Round.Rest> rest = round.addIndependent(records.subList(added, end));
+                added = end - rest.map(left -> left.records().size()).orElse(0);
+                ending = handBack(task, round, rest);
+            }
+            if (ending.isPresent()) {
+                records.subList(added, records.size())
+                        .forEach(record -> next.merge(record.partition(), record.offset(), Math::min));
+                return ending.get();
             }
             if (log.blocker().isPresent()) {
                 return Ending.NEEDS_COMMITTER;
             }
-            if (round.isFull()) {
+            if (round.isFull() || round.upserts() >= task.share().upserts()) {
                 return Ending.FULL;
             }
         }
         return Ending.DONE;
+    }
+
+    /** Each writer has its own file in a table partition, so one writer gets further with the same number of files. */
+    private static Optional<Ending> handBack(WriteTask task, Round round, Optional<Round.Rest> rest) {
+        if (round.expectedFiles() >= task.share().files()) {
+            return Optional.of(Ending.NEEDS_ALL_PARTITIONS);
+        }
+        return rest.map(left -> left.needsColumns() ? Ending.NEEDS_COMMITTER : Ending.NEEDS_ALL_PARTITIONS);
     }
 
     private static boolean isComplete(WriteTask task, Map<Integer, Long> next) {

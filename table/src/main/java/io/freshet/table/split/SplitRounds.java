@@ -7,6 +7,7 @@ import io.freshet.table.batch.Written;
 import io.freshet.table.commit.PartitionProgress;
 import io.freshet.table.commit.StreamHead;
 import io.freshet.table.letters.DeadLetters;
+import io.freshet.table.rows.CommitShare;
 import io.freshet.table.rows.Truncation;
 import io.freshet.table.topic.TopicLog.OffsetRange;
 import java.time.Duration;
@@ -98,7 +99,8 @@ public final class SplitRounds {
                                 WriteTask.Basis.of(table, head.get()),
                                 own,
                                 applied,
-                                length().toMillis()));
+                                length().toMillis(),
+                                CommitShare.of(table.schema(), assigned.size())));
             }
             return run(tasks, from, isStopped);
         } finally {
@@ -130,12 +132,14 @@ public final class SplitRounds {
         });
         if (assembly.writerCount() == 0) {
             handBack(false);
-            return Optional.empty();
         }
+        boolean isLast = isStopped.getAsBoolean();
         if (dueSolo == null) {
             nextSolo = FIRST_SOLO;
+        } else if (isLast) {
+            writers.deferSolo();
         }
-        return Optional.of(assembly.finish(newId(), isStopped.getAsBoolean()));
+        return assembly.writerCount() == 0 ? Optional.empty() : Optional.of(assembly.finish(newId(), isLast));
     }
 
     private void add(Assembly assembly, Writers.Writer writer, WriteTask task, WriteResult result) {

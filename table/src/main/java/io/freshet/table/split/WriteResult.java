@@ -42,7 +42,7 @@ public record WriteResult(
         FULL,
         /** The next records need other columns, or cannot be read. The committer must write them. */
         NEEDS_COMMITTER,
-        /** The next record is a key change or a TRUNCATE, which depends on other partitions. */
+        /** The next record is a key change or a TRUNCATE, which depends on other partitions, or the writers need too many files. */
         NEEDS_ALL_PARTITIONS
     }
 }

@@ -2,6 +2,7 @@
 package io.freshet.table.split;
 
 import io.freshet.table.commit.StreamHead;
+import io.freshet.table.rows.CommitShare;
 import java.util.Map;
 import org.apache.iceberg.Table;
 
@@ -13,8 +14,10 @@ import org.apache.iceberg.Table;
  * @param ranges by partition, the offsets to write. The writer may stop earlier, or pass an end
  * @param applied for every partition of the topic, the number of records that the table has applied
  * @param maxMs after this time the writer completes its files, even if the committer has not asked for them
+ * @param share of the committer's memory
  */
-public record WriteTask(String id, Basis basis, Map<Integer, Range> ranges, Map<Integer, Long> applied, long maxMs) {
+public record WriteTask(
+        String id, Basis basis, Map<Integer, Range> ranges, Map<Integer, Long> applied, long maxMs, CommitShare share) {
     public WriteTask {
         ranges = Map.copyOf(ranges);
         applied = Map.copyOf(applied);

@@ -21,6 +21,9 @@ public interface Writers {
      */
     List<Writer> assign(Map<Integer, Long> backlog);
 
+    /** Reports that the publisher stops before a solo round that is due. The next {@link #assign} for the table must return no writers. */
+    default void deferSolo() {}
+
     /** Waits before the committer polls the writers again. */
     default void await() {
         Threads.pause(Duration.ofMillis(20));

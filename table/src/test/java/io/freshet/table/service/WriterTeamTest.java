@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.FreshetException;
 import io.freshet.common.table.TopicTable;
+import io.freshet.table.rows.CommitShare;
 import io.freshet.table.split.WriteResult;
 import io.freshet.table.split.WriteTask;
 import io.freshet.table.split.Writers;
@@ -25,8 +26,13 @@ import org.junit.jupiter.api.Test;
 
 /** Committers on broker 1, and the slots of three brokers. */
 class WriterTeamTest {
-    private static final WriteTask TASK =
-            new WriteTask("task", new WriteTask.Basis("topic", "table", "commit", 0, 0), Map.of(), Map.of(), 1_000);
+    private static final WriteTask TASK = new WriteTask(
+            "task",
+            new WriteTask.Basis("topic", "table", "commit", 0, 0),
+            Map.of(),
+            Map.of(),
+            1_000,
+            new CommitShare(10, 10));
 
     private final SteppedClock clock = new SteppedClock();
     private final MeterRegistry meters = new SimpleMeterRegistry();
@@ -101,6 +107,18 @@ class WriterTeamTest {
         assertThat(usedSlots()).containsExactly(1, 0, 0);
         assertThat(team.size()).isEqualTo(2);
         assertThat(List.of(tasks("committed"), tasks("dropped"))).containsExactly(2.0, 1.0);
+    }
+
+    @Test
+    void aDeferredSoloRoundIsTheFirstOfTheNextSession() {
+        WriterTeam team = team("orders", 3, Map.of());
+        try (WriterTeam.Session stopped = team.open(TestBrokers.anySlot())) {
+            stopped.deferSolo();
+        }
+        Writers next = open(team);
+
+        assertThat(start(next, 6)).isEmpty();
+        assertThat(start(next, 6)).hasSize(3);
     }
 
     @Test
