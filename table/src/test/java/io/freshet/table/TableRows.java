@@ -66,7 +66,8 @@ public final class TableRows {
         for (int i = 0; i < record.size(); i++) {
             String name = record.struct().fields().get(i).name();
             Object value = record.get(i);
-            if (value != null && !name.equals("_kafka")) {
+            // Iceberg's reader adds the position to the rows of files that have position deletes.
+            if (value != null && !name.equals("_kafka") && !name.equals("_pos")) {
                 fields.add(name + "=" + (value instanceof Record nested ? fields(nested) : value));
             }
         }

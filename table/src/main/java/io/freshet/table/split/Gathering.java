@@ -27,6 +27,7 @@ final class Gathering {
     private final List<Writers.Writer> running = new ArrayList<>();
     private final Map<Writers.Writer, WriteResult> results = new LinkedHashMap<>();
     private boolean mustFinish;
+    private long lastResultNanos;
 
     Gathering(Writers writers, Clock clock, BiConsumer<Writers.Writer, String> onFailure) {
         this.writers = writers;
@@ -43,11 +44,12 @@ final class Gathering {
         while (poll() && !mustFinish && !isStopped.getAsBoolean() && clock.nanoTime() - beganNanos < length.toNanos()) {
             writers.await();
         }
-        finish();
+        finish(results.isEmpty() ? 0 : lastResultNanos - beganNanos);
         return results;
     }
 
-    private void finish() {
+    /** @param earlierNanos how long the writers that have already delivered took, which includes completing their files */
+    private void finish(long earlierNanos) {
         List.copyOf(running).forEach(writer -> attempt(writer, writer::finish));
         long askedNanos = clock.nanoTime();
         int earlierResults = results.size();
@@ -55,7 +57,8 @@ final class Gathering {
         while (poll() && clock.nanoTime() - askedNanos < limitNanos) {
             // Completing files can be slow for all writers. The first one to manage it shows how long it should take.
             if (results.size() > earlierResults || (results.size() > 0 && running.size() == 1)) {
-                limitNanos = Math.min(limitNanos, GRACE_NANOS + 2 * (clock.nanoTime() - askedNanos));
+                long neededNanos = results.size() > earlierResults ? clock.nanoTime() - askedNanos : earlierNanos;
+                limitNanos = Math.min(limitNanos, GRACE_NANOS + 2 * neededNanos);
             }
             writers.await();
         }
@@ -70,6 +73,7 @@ final class Gathering {
                 if (result.isPresent()) {
                     running.remove(writer);
                     results.put(writer, result.get());
+                    lastResultNanos = clock.nanoTime();
                     mustFinish |= result.get().ending() != WriteResult.Ending.DONE;
                 }
             });
