@@ -17,7 +17,12 @@ import org.junit.jupiter.api.Test;
 
 class GatheringTest {
     private static final WriteTask TASK = new WriteTask(
-            "task", new WriteTask.Basis("topic", "table", "commit", 0, 0), Map.of(), Map.of(), 60_000, new CommitShare(10, 10));
+            "task",
+            new WriteTask.Basis("topic", "table", "commit", 0, 0),
+            Map.of(),
+            Map.of(),
+            60_000,
+            new CommitShare(10, 10));
 
     private final Time time = new Time();
     private final List<String> failures = new ArrayList<>();
@@ -57,7 +62,15 @@ class GatheringTest {
         @Override
         public Optional<WriteResult> poll() {
             WriteResult result = new WriteResult(
-                    TASK.id(), TASK.basis(), Map.of(), List.of(), List.of(), null, null, SchemaIds.NONE, WriteResult.Ending.FULL);
+                    TASK.id(),
+                    TASK.basis(),
+                    Map.of(),
+                    List.of(),
+                    List.of(),
+                    null,
+                    null,
+                    SchemaIds.NONE,
+                    WriteResult.Ending.FULL);
             return time.seconds < readySeconds ? Optional.empty() : Optional.of(result);
         }
 
