@@ -10,9 +10,12 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.table.catalog.FaultyWarehouse;
 import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.commit.Rearranging;
 import io.freshet.table.commit.RightOfWay;
 import io.freshet.table.index.DeleteMode;
 import io.freshet.table.rows.FileRows;
+import io.freshet.table.rows.FileShape;
+import io.freshet.table.rows.RowFiles;
 import io.freshet.table.upkeep.DeleteConversion;
 import io.freshet.table.upkeep.Upkeep;
 import java.io.IOException;
@@ -36,14 +39,20 @@ import org.apache.iceberg.DataOperations;
 import org.apache.iceberg.FileContent;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.MetadataColumns;
+import org.apache.iceberg.RewriteFiles;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableUtil;
 import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.data.IcebergGenerics;
 import org.apache.iceberg.data.Record;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.util.ContentFileUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -353,6 +362,66 @@ class PositionUpkeepTest {
         check();
     }
 
+    /** A broker of an earlier release compacts in the same way. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aForeignCompactionFailsIfAConversionHasRemovedTheEqualityDeletesThatItReliesOn(int formatVersion) {
+        create(formatVersion, false, DeleteMode.keys);
+        put(0, 4);
+        Table foreign = table();
+        Snapshot planned = foreign.currentSnapshot();
+        RowFiles files = new RowFiles("foreign");
+        FileRows.read(foreign, tasks(), foreign.schema(), row -> files.add(foreign, FileShape.of(foreign), row, 0));
+        RewriteFiles rewrite = foreign.newRewrite()
+                .validateFromSnapshot(planned.snapshotId())
+                .dataSequenceNumber(planned.sequenceNumber());
+        tasks().forEach(task -> rewrite.deleteFile(task.file()));
+        files.finish().forEach(rewrite::addFile);
+        delete(1);
+        orders.publish(fast);
+        convert(fast, DeleteMode.positions);
+
+        assertThatThrownBy(rewrite::commit).isInstanceOf(ValidationException.class);
+
+        check();
+    }
+
+    @Test
+    void aCompactionThatIsReportedAsAConflictWithItselfKeepsItsFiles() {
+        create(2, false, DeleteMode.positions);
+        for (int i = 0; i < 4; i++) {
+            update(KEYS / 3);
+        }
+        try (Warehouse repeating = FaultyWarehouse.proxied(directory, commit -> {
+            commit.run();
+            throw new CommitFailedException("the retry of a proxy has failed");
+        })) {
+            assertThat(compact(repeating).filesBefore()).isEqualTo(4);
+            Rearranging manifests = new Rearranging(orders.table(repeating));
+            assertThatThrownBy(() ->
+                            manifests.commit(view -> view.rewriteManifests().clusterBy(file -> "")))
+                    .isInstanceOf(CommitStateUnknownException.class);
+        }
+        check();
+    }
+
+    @Test
+    void maintenanceReplacesPositionDeletesAfterAnUpgradeToFormatThree() {
+        create(2, false, DeleteMode.positions);
+        put(0, 20);
+        put(0, 1);
+        table().updateProperties().set("format-version", "3").commit();
+
+        compact(fast);
+
+        assertThat(tasks().stream().flatMap(task -> task.deletes().stream()))
+                .singleElement()
+                .matches(ContentFileUtil::isDV);
+        assertThat(table().currentSnapshot().summary()).containsEntry("total-delete-files", "1");
+        assertThat(rows(table(), table().currentSnapshot().snapshotId(), table().schema()))
+                .hasSize(20);
+    }
+
     @Test
     void anAppendTableIsNotConverted() {
         orders.settings.clear();
@@ -468,7 +537,10 @@ class PositionUpkeepTest {
         boolean hasLineage = TableUtil.formatVersion(table) >= 3;
         Schema columns = hasLineage ? MetadataColumns.schemaWithRowLineage(table.schema()) : table.schema();
         for (Snapshot snapshot : table.snapshots()) {
-            if (snapshot.operation().equals(DataOperations.REPLACE) && checked.add(snapshot.snapshotId())) {
+            boolean isRewrite = snapshot.operation().equals(DataOperations.REPLACE)
+                    || (snapshot.summary().containsKey(SnapshotSummary.ADDED_POS_DELETES_PROP)
+                            && snapshot.summary().containsKey(SnapshotSummary.REMOVED_EQ_DELETES_PROP));
+            if (isRewrite && checked.add(snapshot.snapshotId())) {
                 List<Record> after = rows(table, snapshot.snapshotId(), columns);
                 assertThat(after).containsExactlyInAnyOrderElementsOf(rows(table, snapshot.parentId(), columns));
                 assertThat(after).allMatch(row -> !hasLineage || row.getField("_row_id") != null);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.runtime.Randomness;
+import io.freshet.table.catalog.FaultyWarehouse;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.index.DeleteMode;
 import io.freshet.table.repair.Backfill;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,6 +26,7 @@ import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.types.Types;
@@ -108,6 +111,23 @@ class UpsertRepairTest {
         assertThat(done.superseded()).isEqualTo(2);
         assertStays(done.stay(), "no longer has all records");
         orders.assertValid(warehouse);
+    }
+
+    @Test
+    void aReplayKeepsItsFilesIfItsCommitMayStillArrive() {
+        write(1, "old");
+        letter(1, "new");
+        publishAndFix();
+        List<Runnable> delayed = new ArrayList<>();
+        try (Warehouse late = FaultyWarehouse.proxied(directory, commit -> {
+            delayed.add(commit);
+            throw new CommitStateUnknownException(new IOException("timed out"));
+        })) {
+            assertThatThrownBy(() -> orders.replay(late)).hasMessageContaining("timed out");
+
+            delayed.get(0).run();
+        }
+        assertThat(rows()).containsExactly("1 new");
     }
 
     @Test

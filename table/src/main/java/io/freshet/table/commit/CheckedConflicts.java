@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.commit;
 
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.encryption.EncryptionManager;
@@ -14,6 +16,12 @@ import org.apache.iceberg.io.LocationProvider;
  * commit as failed, and delete the manifests that the table now refers to.
  */
 record CheckedConflicts(TableOperations real) implements TableOperations {
+    /** A view of {@code table} with this check. Only for commits that add a snapshot. */
+    static Table view(Table table) {
+        return new BaseTable(
+                new CheckedConflicts(DraftTable.operations(table)), table.name(), ((BaseTable) table).reporter());
+    }
+
     @Override
     public void commit(TableMetadata base, TableMetadata metadata) {
         try {

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.iceberg.AppendFiles;
-import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.Snapshot;
@@ -18,7 +17,6 @@ import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.Transaction;
-import org.apache.iceberg.Transactions;
 import org.apache.iceberg.exceptions.BadRequestException;
 import org.apache.iceberg.exceptions.NoSuchTableException;
 import org.apache.iceberg.exceptions.ValidationException;
@@ -67,7 +65,7 @@ public final class CommitStream {
             return position;
         }
         try {
-            Transaction transaction = newTransaction();
+            Transaction transaction = CheckedConflicts.view(table).newTransaction();
             AppendFiles empty = transaction.newFastAppend();
             head.get().summary().forEach(empty::set);
             empty.validateWith(ancestors -> {
@@ -230,7 +228,7 @@ public final class CommitStream {
 
     private long commit(CommitGuard guard, StreamHead to, Prepared prepared) {
         TableChange change = prepared.change;
-        Transaction transaction = newTransaction();
+        Transaction transaction = CheckedConflicts.view(table).newTransaction();
         guard.requireValid(() -> prepared.isValid.test(transaction.table()));
         SnapshotUpdate<?> snapshot = change.applyTo(transaction);
         Optional<Claim> claim = change.correction().flatMap(Correction::claim);
@@ -308,11 +306,6 @@ public final class CommitStream {
         return error instanceof BadRequestException
                 || error instanceof IllegalArgumentException
                 || error instanceof UnsupportedOperationException;
-    }
-
-    private Transaction newTransaction() {
-        return Transactions.newTransaction(
-                table.name(), new CheckedConflicts(DraftTable.operations(table)), ((BaseTable) table).reporter());
     }
 
     private TableMetadata metadata() {

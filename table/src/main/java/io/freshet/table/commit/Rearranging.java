@@ -3,13 +3,14 @@ package io.freshet.table.commit;
 
 import java.util.Iterator;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotAncestryValidator;
 import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.util.SnapshotUtil;
 import org.slf4j.Logger;
@@ -53,7 +54,7 @@ public final class Rearranging {
                     hasAsked = true;
                     publishers.ask();
                 }
-                Transaction transaction = table.newTransaction();
+                Transaction transaction = CheckedConflicts.view(table).newTransaction();
                 Snapshot latest = transaction.table().currentSnapshot();
                 if (latest == null || !SnapshotUtil.isAncestorOf(transaction.table(), latest.snapshotId(), ancestor)) {
                     return false;
@@ -96,22 +97,30 @@ public final class Rearranging {
                 LOG.info("Postponing the rewrite of {}: {}", table.name(), e.getMessage());
                 return Optional.of(false);
             }
-            // A request that was sent twice conflicts with itself.
-            table.refresh();
-            return table.snapshot(staged.snapshotId()) == null ? Optional.empty() : Optional.of(true);
+            return has(staged) ? Optional.of(true) : Optional.empty();
+        } catch (CommitStateUnknownException e) {
+            if (staged != null && has(staged)) {
+                return Optional.of(true);
+            }
+            throw e;
         }
     }
 
+    private boolean has(Snapshot staged) {
+        table.refresh();
+        return table.snapshot(staged.snapshotId()) != null;
+    }
+
     /**
-     * @param change creates the change again for each attempt
+     * @param change creates the change again for each attempt, from the view of the table that it is given
      * @return whether the table took it; if not, others have changed the same files
      */
-    public boolean commit(Supplier<? extends SnapshotUpdate<?>> change) {
+    public boolean commit(Function<Table, ? extends SnapshotUpdate<?>> change) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             table.refresh();
             Optional<StreamHead> head = StreamHead.newest(SnapshotUtil.currentAncestors(table));
             SameHead guard = new SameHead(head.map(StreamHead::commitId).orElse(""));
-            SnapshotUpdate<?> update = change.get();
+            SnapshotUpdate<?> update = change.apply(CheckedConflicts.view(table));
             head.ifPresent(known -> known.summary().forEach(update::set));
             update.validateWith(guard);
             try {

@@ -217,8 +217,8 @@ final class KeyIndex {
                 ErrorKind.INVALID,
                 "The upsert table " + table.name() + " has two rows with the key " + key.text() + ", in "
                         + other.location() + " and " + one.location()
-                        + "; another application has probably inserted one. Delete that row, or undo its commit with "
-                        + "freshet table rollback");
+                        + "; another application has probably inserted one. Delete that row, undo its commit with "
+                        + "freshet table rollback, or run freshet table rewrite");
     }
 
     private @Nullable IndexedFile liveFile(@Nullable Entry entry) {

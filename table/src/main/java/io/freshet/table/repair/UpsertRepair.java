@@ -222,6 +222,8 @@ final class UpsertRepair implements AutoCloseable {
 
     private Optional<UpsertCounts.Result> commit(Optional<Claim> claim) {
         boolean mayBeInTable = false;
+        // A request that has timed out can still reach the catalog.
+        boolean mayArrive = false;
         try (KeyIndexes indexes = KeyIndexes.temporary()) {
             // The slow steps precede the first attempt, after which publishers wait.
             if (!write() || (hasKeyFiles() && !indexes.update(table, isStopped, progress -> {}))) {
@@ -247,6 +249,7 @@ final class UpsertRepair implements AutoCloseable {
                 if (corrector.commitAt(indexes, commitId, position, change(result, claim), withdrawn, after)) {
                     return Optional.of(result);
                 }
+                mayArrive |= corrector.lastFailure().isPresent();
                 corrector.begin();
                 if (Correction.isIn(table, commitId)) {
                     return Optional.of(result);
@@ -264,7 +267,7 @@ final class UpsertRepair implements AutoCloseable {
                                     + " times; pause the table with freshet table pause, or select fewer records"));
         } finally {
             new RightOfWay(table).end();
-            if (!mayBeInTable) {
+            if (!mayBeInTable && !mayArrive) {
                 ranges.all().forEach(RepairedKeys::discard);
             }
         }

@@ -29,7 +29,9 @@ import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.RewriteFiles;
+import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableUtil;
 import org.apache.iceberg.Transaction;
@@ -130,15 +132,20 @@ final class DeleteRewrite {
         batches(untidy, task -> task.file().recordCount()).forEach(this::merge);
     }
 
-    private static boolean isTidy(List<DeleteFile> deletes) {
-        return deletes.isEmpty() || (deletes.size() == 1 && ContentFileUtil.isFileScoped(deletes.get(0)));
+    private boolean isTidy(List<DeleteFile> deletes) {
+        return deletes.isEmpty() || (deletes.size() == 1 && mayStay(deletes.get(0)));
+    }
+
+    /** Some readers of format version 3 reject position delete files. */
+    private boolean mayStay(DeleteFile file) {
+        return formatVersion >= 3 ? ContentFileUtil.isDV(file) : ContentFileUtil.isFileScoped(file);
     }
 
     private void merge(List<FileScanTask> batch) {
         Map<String, BitSet> positions = new HashMap<>();
         DeletedRows.of(table, batch).forEach((task, rows) -> {
             Optional<DeleteFile> complete = task.deletes().stream()
-                    .filter(file -> ContentFileUtil.isFileScoped(file) && file.recordCount() == rows.cardinality())
+                    .filter(file -> mayStay(file) && file.recordCount() == rows.cardinality())
                     .filter(file -> isExactly(file, task.file(), rows))
                     .findAny();
             complete.ifPresentOrElse(
@@ -157,7 +164,7 @@ final class DeleteRewrite {
                         .get(data.location()));
     }
 
-    private Optional<RewriteFiles> replace(Transaction transaction, Snapshot latest) {
+    private Optional<SnapshotUpdate<?>> replace(Transaction transaction, Snapshot latest) {
         List<DataFile> data = live.data(latest);
         List<DeleteFile> deletes = live.deletes(latest);
         // A compaction that began before the equality deletes leaves its new files subject to them.
@@ -193,10 +200,24 @@ final class DeleteRewrite {
             properties.forEach(update::set);
             update.commit();
         }
+        return Optional.of(swap(transaction, latest, removed));
+    }
+
+    /**
+     * Another engine's compaction ignores concurrent equality deletes, because they apply to its new files too, and does not check a
+     * {@code replace} for deletes. Positions that take their place must therefore be a {@code delete}, which makes that compaction fail.
+     */
+    private SnapshotUpdate<?> swap(Transaction transaction, Snapshot latest, Set<DeleteFile> removed) {
+        if (!added.isEmpty() && removed.stream().anyMatch(LiveFiles::isByKey)) {
+            RowDelta delta = transaction.newRowDelta().validateFromSnapshot(latest.snapshotId());
+            removed.forEach(delta::removeDeletes);
+            added.forEach(delta::addDeletes);
+            return delta;
+        }
         RewriteFiles change = transaction.newRewrite().validateFromSnapshot(latest.snapshotId());
         removed.forEach(change::deleteFile);
         added.forEach(change::addFile);
-        return Optional.of(change);
+        return change;
     }
 
     /** A data file can have only one deletion vector, so one that was committed in the meantime is merged with its replacement. */

@@ -54,7 +54,7 @@ public final class Upkeep {
         int manifestsBefore = manifests(table);
         if (manifestsBefore > MAX_MANIFESTS) {
             new Rearranging(table)
-                    .commit(() -> table.rewriteManifests()
+                    .commit(view -> view.rewriteManifests()
                             .clusterBy(file -> file.specId() + String.valueOf(file.partition())));
         }
         int manifestsAfter = manifests(table);

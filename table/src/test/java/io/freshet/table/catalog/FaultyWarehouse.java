@@ -9,8 +9,13 @@ import java.sql.SQLTransientConnectionException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.InputFile;
+import org.apache.iceberg.io.LocationProvider;
 import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.jdbc.JdbcCatalog;
 import org.apache.iceberg.jdbc.JdbcClientPool;
@@ -60,6 +65,48 @@ public final class FaultyWarehouse {
             }
         };
         return Warehouse.connect(folder, () -> new JdbcCatalog(ignored -> files, null, true));
+    }
+
+    /** A warehouse behind a proxy, which gets each commit and may send it to the catalog, hold it back or fail. */
+    public static Warehouse proxied(Path folder, Consumer<Runnable> proxy) {
+        return Warehouse.connect(folder, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true) {
+            @Override
+            protected TableOperations newTableOps(TableIdentifier name) {
+                return new Proxied(super.newTableOps(name), proxy);
+            }
+        });
+    }
+
+    private record Proxied(TableOperations real, Consumer<Runnable> proxy) implements TableOperations {
+        @Override
+        public void commit(TableMetadata base, TableMetadata metadata) {
+            proxy.accept(() -> real.commit(base, metadata));
+        }
+
+        @Override
+        public TableMetadata current() {
+            return real.current();
+        }
+
+        @Override
+        public TableMetadata refresh() {
+            return real.refresh();
+        }
+
+        @Override
+        public FileIO io() {
+            return real.io();
+        }
+
+        @Override
+        public String metadataFileLocation(String fileName) {
+            return real.metadataFileLocation(fileName);
+        }
+
+        @Override
+        public LocationProvider locationProvider() {
+            return real.locationProvider();
+        }
     }
 
     private static final class NotingFiles extends LocalFiles {
