@@ -7,6 +7,8 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -38,6 +40,11 @@ final class IndexDirectory {
 
     /** The root may have other content, which must not be deleted. */
     private static final Pattern NAME = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}(-draft)?");
+
+    private static final String TEMPORARY_PREFIX = "freshet-keys-";
+
+    /** A younger database may be about to be opened. */
+    private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
 
     private final Path root;
     private final long reserveBytes;
@@ -142,7 +149,27 @@ final class IndexDirectory {
 
     /** Deletes the databases that nobody has open, or has used within {@link #RETENTION}. */
     void deleteExpired() {
-        long limitMs = clock.wallMs() - RETENTION.toMillis();
+        deleteUnused(root, clock.wallMs() - RETENTION.toMillis());
+    }
+
+    /** Returns an unused name for a root in {@code parent}, after deleting the databases that killed processes have left there. */
+    static Path temporaryRoot(Path parent, Clock clock, Randomness randomness) {
+        long limitMs = clock.wallMs() - ABANDONED_AFTER.toMillis();
+        try (DirectoryStream<Path> roots = Files.newDirectoryStream(parent, TEMPORARY_PREFIX + "*")) {
+            for (Path other : roots) {
+                if (Files.isDirectory(other, LinkOption.NOFOLLOW_LINKS)
+                        && other.toFile().lastModified() < limitMs) {
+                    deleteUnused(other, limitMs);
+                    deleteIfEmpty(other);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.debug("Cannot list {}", parent, e);
+        }
+        return parent.resolve(TEMPORARY_PREFIX + randomness.nextUuid());
+    }
+
+    private static void deleteUnused(Path root, long limitMs) {
         for (Path table : list(root)) {
             for (Path directory : list(table)) {
                 if (directory.toFile().lastModified() < limitMs && delete(directory)) {

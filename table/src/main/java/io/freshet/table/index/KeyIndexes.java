@@ -71,7 +71,8 @@ public final class KeyIndexes implements AutoCloseable {
     /** Indexes in a temporary directory, which is created on first use and deleted by {@link #close}. */
     public static KeyIndexes temporary() {
         Randomness randomness = Randomness.secure();
-        Path directory = Path.of(System.getProperty("java.io.tmpdir"), "freshet-keys-" + randomness.nextUuid());
+        Path directory =
+                IndexDirectory.temporaryRoot(Path.of(System.getProperty("java.io.tmpdir")), Clock.system(), randomness);
         return new KeyIndexes(directory, true, RESERVE_BYTES, Clock.system(), randomness);
     }
 

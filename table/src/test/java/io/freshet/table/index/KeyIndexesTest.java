@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileContent;
@@ -354,6 +355,7 @@ class KeyIndexesTest {
         start();
         upsert(1, 1, 2, 2);
         Table draft = DraftTable.emptyCopy(items.open(), "draft").table();
+        draft.updateProperties().set(DeleteMode.PROPERTY, "positions").commit();
         TablePosition position = new CommitStream(draft).read();
         for (long value : new long[] {3, 4}) {
             Pending pending = items.write(rows(1, value));
@@ -363,6 +365,35 @@ class KeyIndexesTest {
 
         assertThat(draft.currentSnapshot().summary()).containsEntry("total-position-deletes", "1");
         items.assertIndexEqualsTable(indexes);
+    }
+
+    @Test
+    void aTemporaryIndexThatAKilledCommandHasLeftIsDeleted(@TempDir Path parent) throws IOException {
+        start();
+        Path killed = parent.resolve("freshet-keys-1");
+        try (KeyIndexes left = KeyIndexes.in(killed, Clock.system())) {
+            items.upsert(left, rows(1, 1));
+        }
+        try (KeyIndexes running = KeyIndexes.in(parent.resolve("freshet-keys-2"), Clock.system())) {
+            items.upsert(running, rows(1, 2));
+            IndexDirectory.temporaryRoot(parent, Clock.system(), Randomness.secure());
+            assertThat(killed).isNotEmptyDirectory();
+            try (Stream<Path> all = Files.walk(parent, 3)) {
+                all.forEach(path -> assertThat(path.toFile().setLastModified(0)).isTrue());
+            }
+
+            IndexDirectory.temporaryRoot(parent, Clock.system(), Randomness.secure());
+
+            assertThat(killed).doesNotExist();
+            items.assertIndexEqualsTable(running);
+        }
+    }
+
+    @Test
+    void theCacheFollowsASmallHeap() {
+        start();
+        assertThat(IndexMemory.cacheBytes(256L << 20)).isEqualTo(32L << 20);
+        assertThat(IndexMemory.cacheBytes(8L << 30)).isEqualTo(96L << 20);
     }
 
     @Test
