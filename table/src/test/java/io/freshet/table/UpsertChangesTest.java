@@ -2,7 +2,6 @@
 package io.freshet.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
@@ -95,7 +94,7 @@ class UpsertChangesTest {
 
     @Test
     void aLookupSkipsOtherFilesAndKeepsExactTexts() throws IOException {
-        assumeTrue(deletes == DeleteMode.keys, "each publisher of this test builds a key index from all files");
+        orders.settings.put("table.deletes", "keys"); // building a key index would read all files
         add("c", "'id':1,'body':0.5");
         Table table = publish();
         Path other =
@@ -274,7 +273,7 @@ class UpsertChangesTest {
 
     @Test
     void deleteFilesAreNotRemovedAfterARollback() throws IOException {
-        assumeTrue(deletes == DeleteMode.keys, "position deletes are removed together with their data files");
+        orders.settings.put("table.deletes", "keys"); // position deletes are removed with their data files
         add("c", "'id':1");
         publish();
         add("u", "'id':1");

@@ -387,7 +387,7 @@ class UpsertRepairTest {
                             .build())
                     .commit();
         }
-        assertThatThrownBy(() -> backfill(() -> {})).hasMessageContaining("two rows with the key");
+        assertThatThrownBy(() -> backfill(() -> {})).hasMessageContaining("two rows with the same key");
 
         orders.rewrite(warehouse);
 

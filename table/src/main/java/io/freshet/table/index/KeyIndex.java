@@ -212,11 +212,13 @@ final class KeyIndex {
         return added;
     }
 
+    /** The error becomes the table's status, which needs no permission to read the topic, so only the log has the key. */
     private static FreshetException duplicate(Table table, Key key, IndexedFile one, IndexedFile other) {
+        LOG.warn("The upsert table {} has two rows with the key {}", table.name(), key.text());
         return new FreshetException(
                 ErrorKind.INVALID,
-                "The upsert table " + table.name() + " has two rows with the key " + key.text() + ", in "
-                        + other.location() + " and " + one.location()
+                "The upsert table " + table.name() + " has two rows with the same key, which is in the log: one in "
+                        + other.location() + " and row " + key.position() + " of " + one.location()
                         + "; another application has probably inserted one. Delete that row, undo its commit with "
                         + "freshet table rollback, or run freshet table rewrite");
     }

@@ -234,7 +234,8 @@ class KeyIndexesTest {
         assertThatThrownBy(() -> upsert(41, 3))
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.INVALID))
-                .hasMessageContainingAll("two rows with the key 42", foreign.location());
+                .hasMessageContainingAll("two rows with the same key", foreign.location())
+                .hasMessageNotContaining("key 42");
 
         items.deleteValue(2);
         upsert(41, 3, 43, 4);
