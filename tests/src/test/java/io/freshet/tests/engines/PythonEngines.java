@@ -11,9 +11,12 @@ import java.util.Map;
 
 /** The engines of {@code tests/clients/dump_iceberg.py}. */
 final class PythonEngines {
-    static final List<String> NAMES = List.of("pyiceberg", "polars", "duckdb");
-
     private PythonEngines() {}
+
+    /** Polars fails on a position delete file that refers to several data files. */
+    static List<String> readersOf(Topic topic) {
+        return topic == Topic.ACCOUNTS ? List.of("pyiceberg", "duckdb") : List.of("pyiceberg", "polars", "duckdb");
+    }
 
     static void install() throws IOException, InterruptedException {
         run(path("clients/install-python.sh"), "engines");

@@ -256,7 +256,7 @@ class TableEnginesST {
     private void compareEngines(Topic topic, long snapshotId, ConsumedRows consumed) {
         String query = "select * from freshet.%s version as of %d".formatted(topic.table(), snapshotId);
         compare("spark, " + topic.topic(), consumed, () -> spark.sql(query));
-        for (String engine : PythonEngines.NAMES) {
+        for (String engine : PythonEngines.readersOf(topic)) {
             compare(
                     engine + ", " + topic.topic(),
                     consumed,
