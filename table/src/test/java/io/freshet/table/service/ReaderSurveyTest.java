@@ -81,12 +81,12 @@ class ReaderSurveyTest {
 
             table.newRowDelta().removeDeletes(equality).commit();
             TableReaders converted = survey.of(table, "orders");
-            assertThat(converted.unable()).containsExactly("Databricks");
+            assertThat(converted.unable()).containsExactly("Polars", "Databricks");
             assertThat(converted.convertCommand()).isEmpty();
 
             table.updateProperties().set(TableProperties.FORMAT_VERSION, "3").commit();
             assertThat(survey.of(table, "orders").writes()).isEqualTo("deletion vectors");
-            assertThat(survey.of(table, "orders").unable()).containsExactly("Databricks", "Athena");
+            assertThat(survey.of(table, "orders").unable()).containsExactly("Polars", "Databricks", "Athena");
             table.newRowDelta().removeDeletes(positions).commit();
             assertThat(survey.of(table, "orders").unable()).containsExactly("Athena");
         }
