@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,9 +20,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.RowDelta;
+import org.apache.iceberg.SnapshotChanges;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.io.CloseableIterable;
 import org.junit.jupiter.api.AfterEach;
@@ -128,6 +133,24 @@ class UpsertVerifyTest {
                         "1 keys of the topic are missing from the table: \"b\" (partition 0, offset 1)",
                         "1 keys have an outdated row or a row that should have been deleted: \"a\" (partition 0, offset 3)",
                         "To publish these records again, run freshet table backfill --topic orders --from 0:1");
+    }
+
+    @Test
+    void eachVectorHasItsDataFileAsBounds() throws IOException {
+        orders.settings.put("table.format.version", "3");
+        publish("a", "b");
+        publish("c", "d");
+        publish("-a", "-c");
+        assertThat(verify().findings()).isEmpty();
+
+        Table table = orders.table(warehouse);
+        List<DeleteFile> vectors = new ArrayList<>();
+        SnapshotChanges.builderFor(table).build().addedDeleteFiles().forEach(vectors::add);
+        assertThat(vectors).hasSize(2).allSatisfy(vector -> {
+            var bounds = Map.of(MetadataColumns.DELETE_FILE_PATH.fieldId(), UTF_8.encode(vector.referencedDataFile()));
+            assertThat(vector.lowerBounds()).isEqualTo(bounds);
+            assertThat(vector.upperBounds()).isEqualTo(bounds);
+        });
     }
 
     @Test

@@ -122,7 +122,16 @@ public final class PositionDeletes {
         rows.positions.stream()
                 .forEach(position -> writer.delete(location, position, partition.spec(), partition.values()));
         writer.close();
-        return writer.result().deleteFiles().get(0);
+        DeleteFile vector = writer.result().deleteFiles().get(0);
+        // PyIceberg finds a vector's data file only by these bounds. Without them, Polars sees several vectors for one
+        // file and fails.
+        return FileMetadata.deleteFileBuilder(partition.spec())
+                .copy(vector)
+                .withMetrics(new Metrics(vector.recordCount(), null, null, null, null, bound(rows), bound(rows)))
+                .withReferencedDataFile(location)
+                .withContentOffset(vector.contentOffset())
+                .withContentSizeInBytes(vector.contentSizeInBytes())
+                .build();
     }
 
     private List<DeleteFile> writeFiles() throws IOException {
