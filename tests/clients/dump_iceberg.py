@@ -41,12 +41,15 @@ def by_duckdb(table, snapshot_id):
                 db.execute("insert into deleted select ?, pos from vector", [data_file])
         else:
             db.execute("insert into deleted select file_path, pos from read_parquet(?)", [path])
-    return db.execute(
+    rows = db.execute(
         """select rows.* exclude (filename, file_row_number)
            from read_parquet(?, union_by_name = true, hive_partitioning = false, filename = true, file_row_number = true) rows
            anti join deleted on parse_filename(rows.filename) = parse_filename(deleted.file_path) and rows.file_row_number = deleted.pos""",
         [[task.file.file_path for task in tasks]],
-    ).to_arrow_table().to_pylist()
+    ).to_arrow_table()
+    # Compacted files of format version 3 also hold row lineage.
+    lineage = [name for name in rows.column_names if name in ("_row_id", "_last_updated_sequence_number")]
+    return rows.drop_columns(lineage).to_pylist()
 
 
 def text(value):
