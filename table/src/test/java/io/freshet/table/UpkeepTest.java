@@ -155,6 +155,7 @@ class UpkeepTest {
     void deletedKeysAreReadOnceForAllFiles() throws IOException {
         PublishedTopic orders = new PublishedTopic("string", "json");
         orders.settings.put("table.mode", "upsert");
+        orders.settings.put("table.deletes", "keys");
         int commits = 9;
         Collection<String> read = new ConcurrentLinkedQueue<>();
         try (Warehouse warehouse = FaultyWarehouse.noting(folder, read)) {
