@@ -39,7 +39,7 @@ final class SimulatedWriters implements Writers, Clock {
 
     List<Fault> faults = List.of(Fault.DIES_AT_ONCE, Fault.DIES_AFTER_WRITING, Fault.HANGS, Fault.STALE);
 
-    /** Changes a result on its way, to plant a bug. */
+    /** Modifies a result in flight, to plant a bug. */
     BiFunction<WriteTask, WriteResult, WriteResult> tamper = (task, result) -> result;
 
     int splitCommits;
