@@ -126,11 +126,15 @@ public final class Peers implements AutoCloseable {
         return requests.send(node, envelope).thenApply(EnvelopeResponse.class::cast);
     }
 
-    private static <T> T read(EnvelopeResponse response, int brokerId, Class<T> type) {
+    static <T> T read(EnvelopeResponse response, int brokerId, Class<T> type) {
         if (response.error() != Errors.NONE || response.responseData() == null) {
+            // A broker that does not know the subject responds with INVALID_REQUEST and logs nothing.
+            String advice = response.error() == Errors.INVALID_REQUEST
+                    ? "upgrade it if it runs an earlier release, or check its log"
+                    : "check its log";
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    "Broker " + brokerId + " returned error " + response.error() + "; check its log");
+                    "Broker " + brokerId + " returned error " + response.error() + "; " + advice);
         }
         return Question.decode(response.responseData(), type);
     }
