@@ -72,13 +72,13 @@ class AllVotersLostST {
             Clients application =
                     new Clients(cluster.bootstrap(), authentication(certificates, "SCRAM-SHA-256", SCRAM, "app"));
             setUp(operator, application);
+            awaitRows(cluster, s3, superUser, ROWS);
             DurableWriters writers = DurableWriters.start(
-                    application, DurableWriters.partitionsOf("app-orders", 6), 2, 1, Duration.ofMillis(3));
+                    application, DurableWriters.partitionsOf("app-orders", 6), 2, 1, Duration.ofMillis(20));
             try (TransactionalWriters transactions =
                     TransactionalWriters.start(application, DurableWriters.partitionsOf("app-payments", 3), 2)) {
                 writers.awaitProgress();
                 transactions.awaitProgress();
-                awaitRows(cluster, s3, superUser, ROWS);
 
                 Command rejected = restore(cluster, s3, 1, "elsewhere");
                 assertThat(rejected.code()).isEqualTo(1);

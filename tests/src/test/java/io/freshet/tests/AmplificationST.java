@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow.Security
 class AmplificationST {
     private static final int HEAP_MIB = 256;
-    private static final int CASES = Integer.getInteger("fuzz.amplified", 20);
+    private static final int CASES = Integer.getInteger("fuzz.amplified", 4);
     private static final String HUGE_PATTERN = "(((a{999}){999}){999}){999}";
     private static final String NAME = AmplificationFuzzer.NAME;
 

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -23,6 +22,7 @@ final class Certificates {
 
     private static final char[] SECRET = PASSWORD.toCharArray();
     private static final String KEY = "key";
+    private static final String ISSUED = "issued";
 
     private final Path folder;
     private final Path authority;
@@ -61,32 +61,30 @@ final class Certificates {
      */
     Path issue(String file, String name, String san, int startsInDays, int days)
             throws IOException, InterruptedException, GeneralSecurityException {
-        Path store = folder.resolve(file);
-        Path request = folder.resolve(file + ".csr");
-        Path signed = folder.resolve(file + ".pem");
-        keytool("-genkeypair", "-alias", KEY, "-keyalg", "EC", "-dname", name, "-keystore", store + "");
-        keytool("-certreq", "-alias", KEY, "-keystore", store + "", "-file", request + "");
+        // keytool signs a new key in the same run only if the authority is in the same store.
+        Path store = Files.copy(authority, folder.resolve(file), StandardCopyOption.REPLACE_EXISTING);
         keytool(
-                "-gencert",
-                "-rfc",
+                "-genkeypair",
                 "-alias",
-                KEY,
+                ISSUED,
+                "-keyalg",
+                "EC",
+                "-dname",
+                name,
                 "-keystore",
-                authority + "",
-                "-infile",
-                request + "",
-                "-outfile",
-                signed + "",
+                store + "",
+                "-signer",
+                KEY,
                 "-ext",
                 "san=" + san,
                 "-startdate",
                 "-" + -startsInDays + "d",
                 "-validity",
                 days + "");
-        Certificate certificate = CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(signed)));
         KeyStore keys = KeyStore.getInstance(store.toFile(), SECRET);
-        keys.setKeyEntry(KEY, keys.getKey(KEY, SECRET), SECRET, new Certificate[] {certificate, root});
+        keys.setKeyEntry(
+                KEY, keys.getKey(ISSUED, SECRET), SECRET, new Certificate[] {keys.getCertificate(ISSUED), root});
+        keys.deleteEntry(ISSUED);
         return save(keys, store);
     }
 

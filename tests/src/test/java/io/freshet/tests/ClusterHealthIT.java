@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Probes, warnings and failovers of whole brokers in one process. */
+@Slow.Cluster
 @LongRun
 @RunsAlone
 @Timeout(300)

@@ -33,6 +33,7 @@ class ClusterRecoveryST {
     }
 
     @Test
+    @LongRun
     void theControllerDiesAtTheMomentOfAnotherBroker() throws Exception {
         try (ClusterOnS3 cluster = ClusterOnS3.start(folder, 5, Map.of())) {
             killAtOnce(cluster, List.of(cluster.controller(), 5));

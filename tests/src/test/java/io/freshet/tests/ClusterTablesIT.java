@@ -171,6 +171,8 @@ class ClusterTablesIT {
     }
 
     @Test
+    @Slow.Tables
+    @LongRun
     void aWriterThatIsKilledIsReplacedAndTheNextEndsWithTheServer() throws Exception {
         new Clients(server.bootstrap()).createTopic("orders", 2, AS_TEXT);
         write("orders", 100, new byte[] {'a'});

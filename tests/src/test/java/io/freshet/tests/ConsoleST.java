@@ -73,7 +73,8 @@ class ConsoleST {
     @BeforeAll
     static void start() throws Exception {
         registry = registry();
-        server = FreshetProcess.start(folder.resolve("data"), "--brokers", "3");
+        server = FreshetProcess.start(
+                folder.resolve("data"), "--brokers", "3", "--override", "table.writer.process=false");
         fleet = Fleet.read(folder.resolve("data"));
         Map<String, Object> client = Map.of("bootstrap.servers", fleet.bootstrap());
         try (Admin admin = Admin.create(client)) {

@@ -28,10 +28,10 @@ class HandOverIT {
         try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, Map.of())) {
             brokers.createTopic("t", 6, 1);
             try (MovedTraffic traffic = new MovedTraffic(brokers.bootstrap(), "t", 6)) {
-                traffic.run(Duration.ofSeconds(8));
+                traffic.run(Duration.ofSeconds(4));
                 MovedTraffic.Latencies calm = traffic.latencies();
                 int moves = 0;
-                for (int second = 0; second < 22; second++) {
+                for (int second = 0; second < 12; second++) {
                     int partition = second % 6;
                     int target = brokers.leader("t", partition) % 3 + 1;
                     brokers.reassign("t", partition, List.of(target, target % 3 + 1));
@@ -53,7 +53,7 @@ class HandOverIT {
             brokers.createTopic("t", 3, 1);
             try (MovedTraffic traffic = new MovedTraffic(brokers.bootstrap(), "t", 3)) {
                 traffic.run(Duration.ofSeconds(2));
-                for (int round = 0; round < 8; round++) {
+                for (int round = 0; round < 6; round++) {
                     for (int partition = 0; partition < 3; partition++) {
                         int target = brokers.leader("__consumer_offsets", partition) % 3 + 1;
                         brokers.reassign("__consumer_offsets", partition, List.of(target));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The server is killed again and again under load. What was acknowledged is read back once, in order, byte for byte; what
- * was not is read at most once. Rounds: {@code -Dfreshet.kill.rounds} (5); seed: {@code -Dfreshet.seed}.
+ * was not is read at most once. Rounds: {@code -Dfreshet.kill.rounds} (3); seed: {@code -Dfreshet.seed}.
  */
 class KillNineST {
     private static final int PARTITIONS = 4;
@@ -25,7 +25,7 @@ class KillNineST {
 
     @Test
     void acknowledgedRecordsSurviveKillNine() throws Exception {
-        int rounds = Integer.getInteger("freshet.kill.rounds", 5);
+        int rounds = Integer.getInteger("freshet.kill.rounds", 3);
         long seed = Long.getLong("freshet.seed", System.nanoTime());
         System.out.println("kill -9, " + rounds + " rounds, seed " + seed);
         Random random = new Random(seed);

@@ -50,6 +50,7 @@ class RebuiltTablesIT {
         settings.put("wal.lanes", "s3");
         settings.put("wal.lane", "s3");
         settings.put("metadata.mirror", "off");
+        settings.put("table.writer.process", "false"); // saves the start of two JVMs
         return SmallServer.start(data, 0, WalDevices.ofThisMachine(), settings);
     }
 

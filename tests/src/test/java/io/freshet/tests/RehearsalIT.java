@@ -28,7 +28,8 @@ class RehearsalIT {
 
     @Test
     void allHoldsAndNothingIsLeftBehind() throws Exception {
-        try (SmallServer server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of())) {
+        try (SmallServer server = SmallServer.start(
+                folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of("table.writer.process", "false"))) {
             Clients clients = new Clients(server.bootstrap());
             clients.createTopic("orders", 2, Map.of("table.value.format", "json"));
             try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {

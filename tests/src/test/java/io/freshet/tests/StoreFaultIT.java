@@ -12,10 +12,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A whole server under load whose object store fails in every way, one after the other. Seed: {@code -Dfreshet.seed}.
@@ -51,9 +50,20 @@ class StoreFaultIT {
         s3.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"block", "s3"})
-    void everyFaultOnlyDelays(String lane) throws Exception {
+    /** The faults affect both the WAL and the uploads. */
+    @Test
+    void everyFaultOnlyDelaysTheS3Wal() throws Exception {
+        assertEveryFaultOnlyDelays("s3");
+    }
+
+    @Test
+    @Slow.Storage
+    @LongRun
+    void everyFaultOnlyDelaysTheBlockWal() throws Exception {
+        assertEveryFaultOnlyDelays("block");
+    }
+
+    private void assertEveryFaultOnlyDelays(String lane) throws Exception {
         Map<String, String> settings = Map.of(
                 "storage.uri",
                 "s3://" + BUCKET + "?endpoint=http://127.0.0.1:" + proxy.port() + "&region=us-east-1&pathStyle=true",

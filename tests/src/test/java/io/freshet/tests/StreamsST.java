@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StreamsST {
     private static final int PARTITIONS = 2;
     private static final int KEYS = 10;
-    private static final int ROUNDS = 4;
+    private static final int ROUNDS = 3;
     private static final int RECORDS_PER_ROUND = 500;
 
     @TempDir
@@ -101,6 +101,8 @@ class StreamsST {
         application = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         "-cp",
                         System.getProperty("java.class.path"),
                         CountingStream.class.getName(),

@@ -21,7 +21,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -36,9 +35,13 @@ class TableCommandsIT {
 
     private SmallServer server;
 
-    @BeforeEach
-    void start() throws Exception {
-        server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), Map.of());
+    /** Only the commands for key indexes call the writer, so the other tests save the start of its process. */
+    private void start(boolean hasWriterProcess) throws Exception {
+        server = SmallServer.start(
+                folder.resolve("data"),
+                0,
+                WalDevices.ofThisMachine(),
+                Map.of("table.writer.process", Boolean.toString(hasWriterProcess)));
         new Clients(server.bootstrap())
                 .createTopic(
                         TOPIC, 1, Map.of("table.enable", "true", "table.value.format", "json", "table.lag.ms", "500"));
@@ -87,7 +90,8 @@ class TableCommandsIT {
     }
 
     @Test
-    void aTableIsPausedWrittenAgainAndSetAhead() {
+    void aTableIsPausedWrittenAgainAndSetAhead() throws Exception {
+        start(false);
         write("{\"id\": 1}", "no JSON");
         awaitSound("1 rows + 0 replaced + 1 dead letters + 0 skipped + 0 gaps + 0 lost = 2 offsets");
         assertThat(run("dlq list")).contains("no JSON", "not valid JSON", "1 dead letters");
@@ -110,6 +114,7 @@ class TableCommandsIT {
 
     @Test
     void anUpsertTableIsConvertedAndItsIndexIsVerifiedAndDiscarded() throws Exception {
+        start(true);
         String topic = "customers";
         new Clients(server.bootstrap())
                 .createTopic(
@@ -157,7 +162,8 @@ class TableCommandsIT {
     }
 
     @Test
-    void aTableInADirectoryIsRewrittenWithTheOptionsOfPublish() {
+    void aTableInADirectoryIsRewrittenWithTheOptionsOfPublish() throws Exception {
+        start(false);
         String warehouse = folder.resolve("warehouse").toString();
         String types = "--column-types=price:decimal(10,2)";
         write("{\"price\": 5}");

@@ -123,6 +123,7 @@ class TablesST {
     }
 
     @Test
+    @LongRun
     void aPublisherThatIsKilledAgainAndAgainLeavesEachRecordOnce() throws Exception {
         Random random = new Random(1);
         for (int life = 0; life < LIVES; life++) {

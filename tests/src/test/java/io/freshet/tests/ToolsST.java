@@ -25,11 +25,17 @@ class ToolsST {
     static Path folder;
 
     private static FreshetProcess server;
+    private static String jvmOptions;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
         server = FreshetProcess.start(
                 folder.resolve("data"), "--wal=both", "--override=storage.upload.interval.ms=1000");
+        // Loading classes takes most of a tool's time, so the first one archives them for the others.
+        Path classes = folder.resolve("classes.jsa");
+        jvmOptions = "-XX:ArchiveClassesAtExit=" + classes + " -Xlog:disable";
+        topics(0, "--list");
+        jvmOptions = "-XX:SharedArchiveFile=" + classes + " -Xlog:disable";
     }
 
     @AfterAll
@@ -221,8 +227,9 @@ class ToolsST {
         command.addAll(rest);
         Path output = Files.createTempFile(folder, "tool", ".out");
         Path source = Files.writeString(Files.createTempFile(folder, "tool", ".in"), input);
-        Process process = new ProcessBuilder(command)
-                .redirectInput(source.toFile())
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().put("KAFKA_OPTS", jvmOptions);
+        Process process = builder.redirectInput(source.toFile())
                 .redirectOutput(output.toFile())
                 .redirectErrorStream(true)
                 .start();

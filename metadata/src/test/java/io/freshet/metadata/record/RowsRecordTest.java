@@ -31,7 +31,7 @@ class RowsRecordTest {
                     .message();
             assertThat(read.table()).isEqualTo(TABLE);
             assertThat(read.isPartialMark()).isFalse();
-            assertThat(read.rows()).usingRecursiveComparison().isEqualTo(rows());
+            assertThat(contents(read.rows())).isEqualTo(contents(rows()));
             assertThat(encoded(read)).as("what was read is written as it was").isEqualTo(bytes);
             assertThat(encoded(read.packed())).isEqualTo(bytes);
         }
@@ -66,6 +66,13 @@ class RowsRecordTest {
             rows.add(new Row(key, value));
         }
         return rows;
+    }
+
+    /** Unlike arrays, buffers are equal if their bytes are. */
+    private static List<List<ByteBuffer>> contents(List<Row> rows) {
+        return rows.stream()
+                .map(row -> List.of(ByteBuffer.wrap(row.key()), ByteBuffer.wrap(row.value())))
+                .toList();
     }
 
     private static ByteBuffer encoded(RowsRecord rows) {

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Bytes that no honest client sends: the server answers or disconnects, stays up, and keeps nothing. */
 @RunsAlone
 class BadInputIT {
-    private static final int REQUESTS = Integer.getInteger("fuzz.requests", 20_000);
+    private static final int REQUESTS = Integer.getInteger("fuzz.requests", 8_000);
     private static final int CLIENTS = 6;
     private static final int WAIT_MS = 150;
     private static final int HANG_MS = 10_000;

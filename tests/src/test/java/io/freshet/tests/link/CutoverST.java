@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -68,13 +69,13 @@ class CutoverST {
         Batches.awaitEqual(source.admin(), cluster.admin(), topic);
         assertThat(failed(run("switch", topic, 60_000, false))).contains("direct-writers");
 
-        AtomicBoolean isStopped = new AtomicBoolean();
+        CountDownLatch stopped = new CountDownLatch(1);
         CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
             try (var producer = producer(cluster.bootstrap(), Map.of())) {
-                for (long offset = 1; !isStopped.get(); offset++) {
-                    assertThat(producer.send(record(topic)).get().offset()).isEqualTo(offset);
-                    Thread.sleep(30); // paces the workload
-                }
+                long offset = 1;
+                do {
+                    assertThat(producer.send(record(topic)).get().offset()).isEqualTo(offset++);
+                } while (!stopped.await(30, TimeUnit.MILLISECONDS));
             } catch (Exception e) {
                 throw new AssertionError(e);
             }
@@ -89,7 +90,7 @@ class CutoverST {
             assertThat(committed(source.admin(), topic)).isEqualTo(2);
             awaitSuccess("switch", topic);
         } finally {
-            isStopped.set(true);
+            stopped.countDown();
         }
         writer.get();
         awaitSuccess("finish", topic);

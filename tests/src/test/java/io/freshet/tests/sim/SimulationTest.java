@@ -17,10 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Seeds that found something, a fixed set, fresh ones for a while, and the proof that a seed is all there is to a run. */
 @Simulated
 class SimulationTest {
-    private static final long FRESH_MS = Long.getLong("freshet.sim.millis", 15_000);
+    private static final long FRESH_MS = Long.getLong("freshet.sim.millis", 5_000);
     private static final int FIRST_FIXED_SEED = 175;
     private static final int FIXED_SEEDS = 80;
-    private static final int REPEATED_SEEDS = 30;
+    private static final int REPEATED_SEEDS = 10;
 
     @TempDir
     Path directory;

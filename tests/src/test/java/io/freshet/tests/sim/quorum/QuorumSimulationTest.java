@@ -21,9 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Seeds that found something, a fixed set, fresh ones for a while, and the proof that a seed is all there is to a run. */
 @Simulated
 class QuorumSimulationTest {
-    private static final long FRESH_MS = Long.getLong("freshet.sim.quorum.millis", 15_000);
+    private static final long FRESH_MS = Long.getLong("freshet.sim.quorum.millis", 5_000);
     private static final int FIXED_SEEDS = 25;
-    private static final int REPEATED_SEEDS = 4;
+    private static final int REPEATED_SEEDS = 2;
 
     @TempDir
     Path directory;

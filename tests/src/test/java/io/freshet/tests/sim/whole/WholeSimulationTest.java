@@ -22,8 +22,28 @@ import org.junit.jupiter.api.io.TempDir;
 /** Seeds that found something, a fixed set, and the proof that a seed is all there is to a run. */
 @Simulated
 class WholeSimulationTest {
-    private static final int FIXED_SEEDS = 20;
+    private static final int MIN_SEEDS = 8;
+    private static final int MAX_SEEDS = 20;
+    private static final int MIN_RECORDS = 2_000;
     private static final int REPEATED_SEEDS = 2;
+    private static final List<String> EVENTS = List.of(
+            "crash",
+            "pause",
+            "controlled stop",
+            "network is split",
+            "message is lost",
+            "wall clock jumps",
+            "move is asked for",
+            "registration ends",
+            "broker is gone for good",
+            "loads become even",
+            "put loses its answer",
+            "put arrives late, after its failure",
+            "503",
+            "trim",
+            "compaction",
+            "durable when the lease is over",
+            "partition opens with records of a WAL");
 
     @TempDir
     Path directory;
@@ -59,34 +79,23 @@ class WholeSimulationTest {
         long acknowledged = 0;
         long consumed = 0;
         try (StatePool states = new StatePool(directory)) {
-            for (long seed = 1; seed <= FIXED_SEEDS; seed++) {
+            for (long seed = 1; seed <= MAX_SEEDS; seed++) {
                 Outcome outcome = run(seed, states);
                 requireFine(outcome);
                 counts.addAll(outcome.counts());
                 acknowledged += outcome.acknowledged();
                 consumed += outcome.consumed();
+                boolean isCovered = Math.min(acknowledged, consumed) > MIN_RECORDS
+                        && EVENTS.stream().allMatch(what -> counts.of(what) > 0);
+                if (seed >= MIN_SEEDS && isCovered) {
+                    System.out.println(seed + " seeds cover all events");
+                    break;
+                }
             }
         }
-        assertThat(acknowledged).isGreaterThan(2_000);
-        assertThat(consumed).isGreaterThan(2_000);
-        assertThat(List.of(
-                        "crash",
-                        "pause",
-                        "controlled stop",
-                        "network is split",
-                        "message is lost",
-                        "wall clock jumps",
-                        "move is asked for",
-                        "registration ends",
-                        "broker is gone for good",
-                        "loads become even",
-                        "put loses its answer",
-                        "put arrives late, after its failure",
-                        "503",
-                        "trim",
-                        "compaction",
-                        "durable when the lease is over",
-                        "partition opens with records of a WAL"))
+        assertThat(acknowledged).isGreaterThan(MIN_RECORDS);
+        assertThat(consumed).isGreaterThan(MIN_RECORDS);
+        assertThat(EVENTS)
                 .as("kinds of things that the fixed seeds must have met: " + counts.all())
                 .allMatch(what -> counts.of(what) > 0);
     }
