@@ -88,6 +88,7 @@ class ClusterRecoveryST {
     }
 
     @Test
+    @LongRun
     void aBlockWalWaitsForItsBroker() throws Exception {
         try (ClusterOnS3 cluster = ClusterOnS3.start(
                 folder, 3, Map.of("wal.lanes", "block", "wal.lane", "block", "wal.capacity.bytes", "67108864"))) {
