@@ -137,12 +137,30 @@ public final class TableWritersBench {
     /** The mean of some commits. */
     private record Commit(double writers, double ms) {}
 
-    /** The order of the phases cancels a steady drift, such as that of the JIT compiler. */
+    /** Short phases in a symmetric order cancel the drift that the JIT compiler causes. */
     private void committer() throws Exception {
-        commits("warm-up", JsonOrders.PARTITIONS, 3 * phaseSeconds);
+        for (int writers : List.of(2, 16)) {
+            String limit = Integer.toString(writers);
+            createTopic(TOPIC + writers);
+            TablesBench.set(
+                    admin,
+                    TOPIC + writers,
+                    Map.of(
+                            "table.enable",
+                            "true",
+                            "table.lag.ms",
+                            "200",
+                            "table.writers.min",
+                            limit,
+                            "table.writers.max",
+                            limit));
+            commits("warm-up", writers, 2 * phaseSeconds);
+        }
         List<Commit> points = new ArrayList<>();
-        for (int writers : List.of(2, 8, 16, 16, 8, 2)) {
-            points.add(commits("measured", writers, phaseSeconds));
+        for (int round = 0; round < 4; round++) {
+            for (int writers : List.of(2, 16, 16, 2)) {
+                points.add(commits("measured", writers, Math.max(1, phaseSeconds / 3)));
+            }
         }
         double meanWriters = points.stream().mapToDouble(Commit::writers).sum() / points.size();
         double meanMs = points.stream().mapToDouble(Commit::ms).sum() / points.size();
@@ -154,6 +172,10 @@ public final class TableWritersBench {
                         .sum();
         double fixedMs = meanMs - perWriterMs * meanWriters;
         print("least squares: %.1f ms per commit + %.2f ms per writer", fixedMs, perWriterMs);
+        if (perWriterMs <= 0) {
+            print("The cost of a writer is below the noise of this run; increase SECONDS_EACH");
+            return;
+        }
         for (int brokers : List.of(10, 100)) {
             double ms = fixedMs + perWriterMs * brokers * WRITERS_PER_BROKER;
             print(
@@ -164,10 +186,8 @@ public final class TableWritersBench {
     }
 
     private Commit commits(String name, int writers, int seconds) throws Exception {
-        newTable(writers, writers, 500);
-        orders.produce(TOPIC, LIGHT_RATE, LIGHT_RATE);
         ServerMetrics before = await(metrics -> metrics.sum(ROWS) >= orders.count());
-        orders.produce(TOPIC, (long) seconds * LIGHT_RATE, LIGHT_RATE);
+        orders.produce(TOPIC + writers, (long) seconds * LIGHT_RATE, LIGHT_RATE);
         ServerMetrics after = await(metrics -> metrics.sum(ROWS) >= orders.count());
         double count = after.sum(COMMITTING + "_count") - before.sum(COMMITTING + "_count");
         Commit mean = new Commit(
