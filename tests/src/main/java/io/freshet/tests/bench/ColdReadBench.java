@@ -1,156 +1,189 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
-import com.sun.management.OperatingSystemMXBean;
-import io.freshet.common.runtime.Clock;
-import io.freshet.common.runtime.Randomness;
-import io.freshet.common.runtime.Threads;
-import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
-import io.freshet.objectstore.ObjectStores;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.freshet.tests.bench.StoreRequest.Kind;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.DoubleSupplier;
 
 /**
- * Replays a cold topic from a store with S3's latencies, in turn with plain parallel reads of the same objects by the same client
- * library: what a broker adds to them in time and CPU. Started by {@code tests/bench/coldread.sh}.
+ * Reads a cold topic from a store with simulated S3 latency: whole replays, in turn with plain parallel reads of the same objects, and
+ * single fetches at random offsets. Started by {@code tests/bench/coldread.sh}.
  */
 public final class ColdReadBench {
     private static final String TOPIC = "cold";
 
-    /** Read before, so that the server's code is compiled and its cache full of something else. */
-    private static final String FIRST = "first";
+    /** Read first after each start, so that the broker's code is compiled and its cache is full of other data. */
+    private static final String WARM_UP_TOPIC = "warm-up";
 
-    private static final int PARTITIONS = 4;
-    private static final int READS_AT_A_TIME = 16;
-    private static final int READ_BYTES = 8 << 20;
+    private static final long MAX_WARM_UP_BYTES = 1L << 30;
+    private static final long UPLOAD_BYTES = 64 << 20;
+    private static final long LATENCY_SEED = 7;
+    private static final String REPLAY = "replay";
+    private static final String FIRST = "first";
     private static final double MIB = 1 << 20;
     private static final double GIB = 1 << 30;
 
-    private final Path home;
-    private final Path work;
+    private final Options options;
     private final StoreProcess store;
+    private final Samples speedRatios = new Samples();
+    private final Samples cpuRatios = new Samples();
+    private int httpPort;
 
-    private ColdReadBench(Path home, Path work, StoreProcess store) {
-        this.home = home;
-        this.work = work;
+    /** @param home the distribution */
+    private record Options(Path home, Path work, long bytes, int partitions, int rounds, Set<String> parts) {}
+
+    /** Throughput, and the CPU seconds per GiB of the process that reads from the store. */
+    private record Figure(double mibPerSecond, double cpu) {}
+
+    private ColdReadBench(Options options, StoreProcess store) {
+        this.options = options;
         this.store = store;
     }
 
-    private record Figure(long bytes, double seconds, double cpuSeconds) {
-        double rate() {
-            return bytes / MIB / seconds;
-        }
-
-        double cpu() {
-            return cpuSeconds / (bytes / GIB);
-        }
-    }
-
-    /** Arguments: the distribution, class path of the S3 server, folder for data, MiB, rounds. */
+    /** Arguments: the distribution, class path of the S3 server, data directory, MiB, partitions, rounds, comma-separated parts. */
     public static void main(String[] a) throws Exception {
-        Path work = Path.of(a[2]);
-        Files.createDirectories(work);
+        Path work = Files.createDirectories(Path.of(a[2]));
+        Set<String> parts = Set.of(a[6].split(",", -1));
+        if (!Set.of(REPLAY, FIRST).containsAll(parts)) {
+            throw new IllegalArgumentException("Unknown part in " + a[6] + "; use replay or first");
+        }
+        Options options = new Options(
+                Path.of(a[0]), work, Long.parseLong(a[3]) << 20, Integer.parseInt(a[4]), Integer.parseInt(a[5]), parts);
+        Commands.killChildrenOnExit();
         System.setProperty("aws.accessKeyId", StoreProcess.credentials().get("AWS_ACCESS_KEY_ID"));
         System.setProperty("aws.secretAccessKey", StoreProcess.credentials().get("AWS_SECRET_ACCESS_KEY"));
-        try (StoreProcess store = StoreProcess.start(a[1], work.resolve("s3"), work.resolve("s3.log"), 7)) {
-            new ColdReadBench(Path.of(a[0]), work, store).run(Long.parseLong(a[3]), Integer.parseInt(a[4]));
+        try (StoreProcess store = StoreProcess.start(a[1], work.resolve("s3"), work.resolve("s3.log"), LATENCY_SEED);
+                PlainReads plain = new PlainReads(store.uri())) {
+            new ColdReadBench(options, store).run(plain);
         }
     }
 
-    private void run(long mib, int rounds) throws Exception {
-        try (ServerProcess server = startServer()) {
-            Workloads on = new Workloads(server);
-            for (String topic : List.of(FIRST, TOPIC)) {
-                on.createTopic(topic, PARTITIONS, Map.of());
-                on.fill(topic, mib << 20);
-            }
-        }
-        plainReads(); // the first one compiles the client
-        List<Double> rates = new ArrayList<>();
-        List<Double> cpus = new ArrayList<>();
-        for (int round = 0; round < rounds; round++) {
-            Figure plain = plainReads();
-            Figure replay = replay();
-            System.out.printf(
-                    Locale.ROOT,
-                    "plain reads %.0f MiB/s, %.1f CPU s/GiB; replay %.0f MiB/s, %.1f CPU s/GiB%n",
-                    plain.rate(),
-                    plain.cpu(),
-                    replay.rate(),
-                    replay.cpu());
-            rates.add(replay.rate() / plain.rate());
-            cpus.add(replay.cpu() / plain.cpu());
-        }
+    private void run(PlainReads plain) throws Exception {
+        fillUnlessPresent();
+        List<ObjectStat> objects = plain.oldestObjects(options.bytes);
+        long largest = objects.stream().mapToLong(ObjectStat::sizeBytes).max().orElseThrow();
         System.out.printf(
-                Locale.ROOT, "replay ÷ plain reads, median: speed %.2f, CPU %.2f%n", median(rates), median(cpus));
-    }
-
-    private static double median(List<Double> values) {
-        return values.stream().sorted().toList().get(values.size() / 2);
-    }
-
-    /** By a server that has nothing of the topic in memory. */
-    private Figure replay() throws IOException, InterruptedException {
-        try (ServerProcess server = startServer()) {
-            replay(server, FIRST);
-            double cpu = server.cpuSeconds();
-            String[] done = replay(server, TOPIC).split(" ");
-            return new Figure(Long.parseLong(done[0]), Double.parseDouble(done[1]), server.cpuSeconds() - cpu);
+                "%d MiB in %d partitions and %d objects of up to %d MiB%n",
+                options.bytes >> 20, options.partitions, objects.size(), largest >> 20);
+        FirstFetches first =
+                new FirstFetches(store, options.partitions, options.bytes, Math.max(UPLOAD_BYTES, largest) * 3 / 2);
+        if (options.parts.contains(REPLAY)) {
+            plain.read(plain.oldestObjects(warmUpBytes()));
         }
-    }
-
-    private String replay(ServerProcess server, String topic) throws IOException, InterruptedException {
-        return ReplayClient.inProcess(server.bootstrap(), topic, PARTITIONS, 1, 0, 0, work.resolve("replay.log"));
-    }
-
-    private Figure plainReads() throws Exception {
-        try (Threads.SchedulerThread scheduler = Threads.scheduler("plain-reads");
-                ObjectStore objects = ObjectStores.open(
-                        store.uri(), new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure())) {
-            List<ObjectStat> all = objects.list("data/", "", 1000).get().objects();
-            double cpu = ownCpuSeconds();
-            long begin = System.nanoTime();
-            long bytes = 0;
-            Deque<CompletableFuture<?>> underWay = new ArrayDeque<>();
-            for (ObjectStat object : all) {
-                for (long position = 0; position < object.sizeBytes(); position += READ_BYTES) {
-                    int length = (int) Math.min(READ_BYTES, object.sizeBytes() - position);
-                    if (underWay.size() == READS_AT_A_TIME) {
-                        underWay.remove().get();
-                    }
-                    underWay.add(objects.read(object.key(), position, ByteBuffer.allocate(length)));
-                    bytes += length;
+        for (int round = 0; round < options.rounds; round++) {
+            if (options.parts.contains(REPLAY)) {
+                Figure baseline = measure("plain reads", MachineCpu::ownSeconds, () -> plain.read(objects));
+                System.out.println();
+                Figure replay = replay();
+                speedRatios.add(replay.mibPerSecond / baseline.mibPerSecond);
+                cpuRatios.add(replay.cpu / baseline.cpu);
+            }
+            if (options.parts.contains(FIRST)) {
+                try (ServerProcess server = startServer();
+                        FetchConnection connection = warmUpAndConnect(server)) {
+                    first.measure(connection);
                 }
             }
-            for (CompletableFuture<?> read : underWay) {
-                read.get();
-            }
-            return new Figure(bytes, (System.nanoTime() - begin) / 1e9, ownCpuSeconds() - cpu);
+        }
+        if (speedRatios.size() > 0) {
+            System.out.printf("replay / plain reads: throughput %s, CPU %s%n", speedRatios.text(2), cpuRatios.text(2));
+        }
+        if (options.parts.contains(FIRST)) {
+            first.printSummary();
         }
     }
 
-    private static double ownCpuSeconds() {
-        return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime() / 1e9;
+    /** The measured topic is written first, so it is in the oldest objects and shares only its last one with the other topic. */
+    private void fillUnlessPresent() throws Exception {
+        Path marker = options.work.resolve("filled");
+        String size = "MIB=" + (options.bytes >> 20) + " PARTITIONS=" + options.partitions;
+        if (Files.exists(marker)) {
+            if (!Files.readString(marker).equals(size)) {
+                throw new IllegalArgumentException("The stored data was written with " + Files.readString(marker)
+                        + "; use these values or unset KEEP");
+            }
+            return;
+        }
+        try (ServerProcess server = startServer()) {
+            Workloads on = new Workloads(server);
+            on.createTopic(TOPIC, options.partitions, Map.of());
+            on.fillEvenly(TOPIC, options.partitions, options.bytes);
+            on.createTopic(WARM_UP_TOPIC, options.partitions, Map.of());
+            on.fillEvenly(WARM_UP_TOPIC, options.partitions, warmUpBytes());
+        }
+        Files.writeString(marker, size);
+        Commands.run(List.of("sync"), Map.of(), options.work.resolve("sync.log"));
+    }
+
+    private long warmUpBytes() {
+        return Math.min(options.bytes, MAX_WARM_UP_BYTES);
+    }
+
+    private Figure replay() throws Exception {
+        try (ServerProcess server = startServer();
+                FetchConnection connection = warmUpAndConnect(server)) {
+            double readerCpu = MachineCpu.ownSeconds();
+            Figure figure =
+                    measure(REPLAY, server::cpuSeconds, () -> ReplayClient.readAll(connection, options.partitions, 0));
+            System.out.printf(
+                    Locale.ROOT,
+                    "; reader %.2f CPU s/GiB; broker peak RSS %.0f MiB, block cache reserved %.0f MiB%n",
+                    (MachineCpu.ownSeconds() - readerCpu) / (options.bytes / GIB),
+                    server.peakResidentBytes() / MIB,
+                    ServerMetrics.of(httpPort).sum("freshet_blockcache_reserved_bytes") / MIB);
+            return figure;
+        }
+    }
+
+    /** Runs {@code read}, which returns a number of bytes, and prints its figures without ending the line. */
+    private Figure measure(String name, DoubleSupplier cpuSeconds, Callable<Long> read) throws Exception {
+        store.reset();
+        double storeCpu = store.cpuSeconds();
+        double cpu = cpuSeconds.getAsDouble();
+        long begin = System.nanoTime();
+        long bytes = read.call();
+        double seconds = (System.nanoTime() - begin) / 1e9;
+        Figure figure = new Figure(bytes / MIB / seconds, (cpuSeconds.getAsDouble() - cpu) / (bytes / GIB));
+        double storeCpuPerGib = (store.cpuSeconds() - storeCpu) / (bytes / GIB);
+        StoreProcess.Requests requests = store.requests();
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %.0f MiB in %.1f s, %.0f MiB/s, %.2f CPU s/GiB; %d GET, %d HEAD, %.0f MiB from the store;"
+                        + " S3 server %.2f CPU s/GiB",
+                name,
+                bytes / MIB,
+                seconds,
+                figure.mibPerSecond,
+                figure.cpu,
+                requests.count("data", Kind.GET),
+                requests.count("data", Kind.HEAD),
+                requests.bytes("data", Kind.GET) / MIB,
+                storeCpuPerGib);
+        return figure;
+    }
+
+    private FetchConnection warmUpAndConnect(ServerProcess server) throws IOException, InterruptedException {
+        try (FetchConnection connection = new FetchConnection(server.bootstrap(), WARM_UP_TOPIC)) {
+            ReplayClient.readAll(connection, options.partitions, 0);
+        }
+        return new FetchConnection(server.bootstrap(), TOPIC);
     }
 
     private ServerProcess startServer() throws IOException, InterruptedException {
+        httpPort = ServerProcess.freePort();
         return ServerProcess.up(
-                home,
-                work,
+                options.home,
+                options.work,
                 ServerProcess.freePort(),
-                0,
+                httpPort,
                 StoreProcess.credentials(),
                 List.of("--bucket", store.uri(), "--override=storage.compaction.enable=false"));
     }

@@ -25,6 +25,13 @@ public final class Commands {
         }
     }
 
+    /** Ensures that no server outlives a benchmark that fails or is interrupted. */
+    static void killChildrenOnExit() {
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+    }
+
     /** Deletes a directory and its content. */
     public static void delete(Path directory) throws IOException {
         try (Stream<Path> paths = Files.walk(directory)) {

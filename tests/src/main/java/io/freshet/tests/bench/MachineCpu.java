@@ -12,6 +12,9 @@ final class MachineCpu {
     private static final int IDLE = 3;
     private static final int WAITING_FOR_DISK = 4;
     private static final int STOLEN = 7;
+    private static final int FIRST_OF_PROCESS = 11;
+    private static final int LAST_OF_PROCESS = 12;
+    private static final int LAST_OF_CHILDREN = 14;
 
     private MachineCpu() {}
 
@@ -26,10 +29,19 @@ final class MachineCpu {
 
     /** With children that have ended and were waited for. */
     static double ownSeconds() {
-        String stat = read("/proc/self/stat");
+        return seconds("self", LAST_OF_CHILDREN);
+    }
+
+    /** User and system time of one process, without its children. */
+    static double processSeconds(long pid) {
+        return seconds(Long.toString(pid), LAST_OF_PROCESS);
+    }
+
+    private static double seconds(String process, int lastField) {
+        String stat = read("/proc/" + process + "/stat");
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         double ticks = 0;
-        for (int i = 11; i <= 14; i++) {
+        for (int i = FIRST_OF_PROCESS; i <= lastField; i++) {
             ticks += Double.parseDouble(fields[i]);
         }
         return ticks / CLOCK_TICKS_PER_SECOND;

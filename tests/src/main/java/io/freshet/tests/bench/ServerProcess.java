@@ -2,7 +2,6 @@
 package io.freshet.tests.bench;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -19,8 +18,6 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 
 /** A server in a process of its own, with its CPU time. */
 final class ServerProcess implements AutoCloseable {
-    private static final double CLOCK_TICKS_PER_SECOND = 100;
-
     private final String name;
     private final Process process;
     private final String bootstrap;
@@ -105,13 +102,15 @@ final class ServerProcess implements AutoCloseable {
 
     /** User and system CPU seconds of the process so far. */
     double cpuSeconds() {
-        try {
-            String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
-            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-            return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / CLOCK_TICKS_PER_SECOND;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return MachineCpu.processSeconds(process.pid());
+    }
+
+    /** The largest resident set size that the process has had. */
+    long peakResidentBytes() throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
+                .filter(line -> line.startsWith("VmHWM:"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
+                .sum();
     }
 
     @Override

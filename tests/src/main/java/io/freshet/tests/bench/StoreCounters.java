@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,6 +11,7 @@ import org.HdrHistogram.Histogram;
 /** Requests to a store by prefix and kind, and how long they took. Safe for use by many threads. */
 final class StoreCounters {
     private static final long MAX_MICROS = 600_000_000L;
+    private static final int MAX_RECENT_READS = 256;
 
     private static final class Count {
         private long requests;
@@ -18,6 +21,7 @@ final class StoreCounters {
     }
 
     private final Map<String, Count> counts = new TreeMap<>();
+    private final Deque<StoreProcess.TimedRead> recentReads = new ArrayDeque<>();
 
     synchronized void add(StoreRequest request, long bytes, long tookNanos, boolean isRefused) {
         Count count = counts.computeIfAbsent(request.prefix() + " " + request.kind(), name -> new Count());
@@ -25,6 +29,21 @@ final class StoreCounters {
         count.refused += isRefused ? 1 : 0;
         count.bytes += bytes;
         count.micros.recordValue(Math.min(MAX_MICROS, tookNanos / 1000));
+        boolean isRead = request.kind() == StoreRequest.Kind.GET || request.kind() == StoreRequest.Kind.HEAD;
+        if (isRead && request.prefix().equals("data")) {
+            long now = System.nanoTime();
+            recentReads.addLast(new StoreProcess.TimedRead(now - tookNanos, now, bytes));
+            if (recentReads.size() > MAX_RECENT_READS) {
+                recentReads.removeFirst();
+            }
+        }
+    }
+
+    /** A line for each of the latest reads of data objects: beginning, end and bytes. */
+    synchronized String recentReadsText() {
+        StringBuilder text = new StringBuilder();
+        recentReads.forEach(read -> text.append(read.beginNanos() + " " + read.endNanos() + " " + read.bytes() + "\n"));
+        return text.toString();
     }
 
     synchronized void reset() {

@@ -20,6 +20,8 @@ public final class StoreProcess implements AutoCloseable {
 
     private final Process process;
     private final int port;
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private StoreProcess(Process process, int port) {
         this.process = process;
@@ -89,13 +91,30 @@ public final class StoreProcess implements AutoCloseable {
         return ask("reset");
     }
 
-    private Requests ask(String what) throws IOException, InterruptedException {
+    /** A GET or HEAD of a data object. The times are those of {@link System#nanoTime}, which all processes share on Linux. */
+    record TimedRead(long beginNanos, long endNanos, long bytes) {}
+
+    List<TimedRead> recentReads() throws IOException, InterruptedException {
+        return get("reads")
+                .lines()
+                .map(line -> line.split(" "))
+                .map(f -> new TimedRead(Long.parseLong(f[0]), Long.parseLong(f[1]), Long.parseLong(f[2])))
+                .toList();
+    }
+
+    /** User and system CPU seconds of the S3 server and its proxy so far. */
+    double cpuSeconds() {
+        return MachineCpu.processSeconds(process.pid());
+    }
+
+    private String get(String what) throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + port + "/-/" + what);
-        String text = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .build()
-                .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+        return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
                 .body();
+    }
+
+    private Requests ask(String what) throws IOException, InterruptedException {
+        String text = get(what);
         List<Line> lines = new ArrayList<>();
         text.lines()
                 .map(line -> line.split(" "))

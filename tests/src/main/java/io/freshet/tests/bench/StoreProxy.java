@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stands before an S3 server: passes every request on, counts it, and holds its answer back until the time has passed that {@link
  * StoreLatency} drew. A thread for each connection, so that a slow answer delays only those behind it on the same connection, as
- * HTTP does. {@code GET /-/counts} answers with the counters, {@code /-/reset} sets them to zero.
+ * HTTP does. {@code GET /-/counts} answers with the counters, {@code /-/reset} sets them to zero, and {@code /-/reads}
+ * lists the latest reads of data objects.
  */
 public final class StoreProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
@@ -140,7 +141,8 @@ public final class StoreProxy implements AutoCloseable {
     }
 
     private void control(String path, OutputStream out) throws IOException {
-        byte[] text = counters.text().getBytes(StandardCharsets.UTF_8);
+        byte[] text = (path.equals("/-/reads") ? counters.recentReadsText() : counters.text())
+                .getBytes(StandardCharsets.UTF_8);
         if (path.equals("/-/reset")) {
             counters.reset();
         }

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.bench;
+
+import io.freshet.tests.bench.StoreProcess.TimedRead;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures the first fetch at random offsets of an evenly filled topic, each in an object that the broker has not opened. Used by one
+ * thread.
+ */
+final class FirstFetches {
+    /** Longer than a slow simulated GET, so that no read-ahead is in flight after this time without a request. */
+    private static final int QUIET_MS = 400;
+
+    private final StoreProcess store;
+    private final int partitions;
+    private final long topicBytes;
+    private final long strideBytes;
+    private final Random random = new Random(1);
+    private final Samples latencyMs = new Samples();
+    private final Samples roundTrips = new Samples();
+
+    /** @param strideBytes the distance between two fetches in the order of writing, which must exceed the size of an upload */
+    FirstFetches(StoreProcess store, int partitions, long topicBytes, long strideBytes) {
+        this.store = store;
+        this.partitions = partitions;
+        this.topicBytes = topicBytes;
+        this.strideBytes = strideBytes;
+    }
+
+    /**
+     * Moves from the end of the topic to its beginning, so that read-ahead never opens the object of a later fetch. Skips the last
+     * objects, whose indexes the broker reads at startup.
+     */
+    void measure(FetchConnection connection) throws IOException, InterruptedException {
+        long first = topicBytes - strideBytes - random.nextLong(strideBytes);
+        for (long position = first; position >= 0; position -= strideBytes) {
+            awaitQuietStore();
+            measure(connection, random.nextInt(partitions), position / partitions / PerfTools.RECORD_BYTES);
+        }
+    }
+
+    private void measure(FetchConnection connection, int partition, long offset)
+            throws IOException, InterruptedException {
+        long begin = System.nanoTime();
+        long bytes;
+        do {
+            bytes = connection.fetch(Map.of(partition, offset)).get(0).bytes();
+        } while (bytes == 0);
+        long end = System.nanoTime();
+        List<TimedRead> reads = store.recentReads().stream()
+                .filter(read -> read.beginNanos() - begin >= 0 && end - read.endNanos() >= 0)
+                .sorted(Comparator.comparingLong(TimedRead::endNanos))
+                .toList();
+        int trips = longestSequence(reads, begin);
+        latencyMs.add((end - begin) / 1e6);
+        roundTrips.add(trips);
+        System.out.printf(
+                Locale.ROOT,
+                "  partition %d, offset %d: %d KiB in %.0f ms, %d round trips; requests (from-to ms, KiB):",
+                partition,
+                offset,
+                bytes >> 10,
+                (end - begin) / 1e6,
+                trips);
+        for (TimedRead read : reads) {
+            System.out.printf(
+                    Locale.ROOT,
+                    " (%.0f-%.0f, %d)",
+                    (read.beginNanos() - begin) / 1e6,
+                    (read.endNanos() - begin) / 1e6,
+                    read.bytes() >> 10);
+        }
+        System.out.println();
+    }
+
+    /** The greatest number of requests of which each began after the previous one ended. */
+    private static int longestSequence(List<TimedRead> byEnd, long beginNanos) {
+        int count = 0;
+        long previousEnd = beginNanos;
+        for (TimedRead read : byEnd) {
+            if (read.beginNanos() - previousEnd >= 0) {
+                count++;
+                previousEnd = read.endNanos();
+            }
+        }
+        return count;
+    }
+
+    private void awaitQuietStore() throws IOException, InterruptedException {
+        List<TimedRead> before;
+        do {
+            before = store.recentReads();
+            TimeUnit.MILLISECONDS.sleep(QUIET_MS);
+        } while (!store.recentReads().equals(before));
+    }
+
+    void printSummary() {
+        if (latencyMs.size() == 0) {
+            System.out.printf("first fetch: not measured; set MIB to at least %d%n", (2 * strideBytes) >> 20);
+            return;
+        }
+        System.out.printf(
+                "first fetch, %d samples: %s sequential round trips, %s ms%n",
+                latencyMs.size(), roundTrips.text(0), latencyMs.text(0));
+    }
+}
