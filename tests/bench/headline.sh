@@ -3,9 +3,10 @@
 # Environment variables (defaults in parentheses):
 #   SERVERS       columns to measure (kafka,block,s3)
 #   PARTS         broker: throughput, CPU and latency of one broker; cluster: failover and partition moves (broker,cluster)
-#   ROUNDS        measured runs of each producer load (2)
-#   SECONDS_EACH  approximate duration of one producer run (10)
-#   CATCHUP_MIB   data that the consumer reads (2048)
+#   LOADS         loads of the broker part (latency,fresh,default16,large,default1,replay,deletion)
+#   ROUNDS        measured runs of each load on each server (3)
+#   SECONDS_EACH  nominal duration of one producer run, which sets its number of records (6)
+#   CATCHUP_MIB   data that the replay reads (4096)
 #   MOVE_GIB      size of the topic of which half is moved (2)
 #   KILLS         number of broker failures; the median is reported (1)
 #   NO_BUILD      if set, reuses the compiled benchmark classes
@@ -24,4 +25,5 @@ unset KAFKA_HEAP_OPTS KAFKA_OPTS KAFKA_JVM_PERFORMANCE_OPTS # the figures are fo
 path="$root/tests/target/classes:$root/tests/target/test-classes:$(cat "$root/tests/target/s3wal.cp")"
 exec "$JAVA" -Xmx512m -cp "$path" -Dlog4j2.configurationFile="$root/config/tools-log4j2.properties" \
   io.freshet.tests.bench.HeadlineBench "$FRESHET_DIST" "$root/tests/bench/kafka/target/lib" "$path" "$work" \
-  "${ROUNDS:-2}" "${SECONDS_EACH:-10}" "${CATCHUP_MIB:-2048}" "${MOVE_GIB:-2}" "${KILLS:-1}" "${SERVERS:-kafka,block,s3}" "${PARTS:-broker,cluster}"
+  "${ROUNDS:-3}" "${SECONDS_EACH:-6}" "${CATCHUP_MIB:-4096}" "${MOVE_GIB:-2}" "${KILLS:-1}" "${SERVERS:-kafka,block,s3}" "${PARTS:-broker,cluster}" \
+  "${LOADS:-latency,fresh,default16,large,default1,replay,deletion}"

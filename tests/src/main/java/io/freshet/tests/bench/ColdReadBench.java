@@ -24,7 +24,6 @@ public final class ColdReadBench {
     private static final String WARM_UP_TOPIC = "warm-up";
 
     private static final long MAX_WARM_UP_BYTES = 1L << 30;
-    private static final long UPLOAD_BYTES = 64 << 20;
     private static final long LATENCY_SEED = 7;
     private static final String REPLAY = "replay";
     private static final String FIRST = "first";
@@ -73,8 +72,7 @@ public final class ColdReadBench {
         System.out.printf(
                 "%d MiB in %d partitions and %d objects of up to %d MiB%n",
                 options.bytes >> 20, options.partitions, objects.size(), largest >> 20);
-        FirstFetches first =
-                new FirstFetches(store, options.partitions, options.bytes, Math.max(UPLOAD_BYTES, largest) * 3 / 2);
+        FirstFetches first = new FirstFetches(store, options.partitions, options.bytes, largest);
         if (options.parts.contains(REPLAY)) {
             plain.read(plain.oldestObjects(warmUpBytes()));
         }

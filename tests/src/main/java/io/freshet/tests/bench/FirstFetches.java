@@ -18,31 +18,38 @@ final class FirstFetches {
     /** Longer than a slow simulated GET, so that no read-ahead is in flight after this time without a request. */
     private static final int QUIET_MS = 400;
 
+    /** The default capacity of the block WAL. */
+    private static final long MAX_UPLOAD_BYTES = 512 << 20;
+
     private final StoreProcess store;
     private final int partitions;
     private final long topicBytes;
     private final long strideBytes;
+    private final long lastUploadBytes;
     private final Random random = new Random(1);
     private final Samples latencyMs = new Samples();
     private final Samples roundTrips = new Samples();
 
-    /** @param strideBytes the distance between two fetches in the order of writing, which must exceed the size of an upload */
-    FirstFetches(StoreProcess store, int partitions, long topicBytes, long strideBytes) {
+    /** An object holds either one partition or a whole upload, so the largest one bounds how much of the topic an object spans. */
+    FirstFetches(StoreProcess store, int partitions, long topicBytes, long largestObjectBytes) {
         this.store = store;
         this.partitions = partitions;
         this.topicBytes = topicBytes;
-        this.strideBytes = strideBytes;
+        this.strideBytes = largestObjectBytes * 3 / 2;
+        this.lastUploadBytes = Math.min(MAX_UPLOAD_BYTES, largestObjectBytes * partitions);
     }
 
     /**
-     * Moves from the end of the topic to its beginning, so that read-ahead never opens the object of a later fetch. Skips the last
-     * objects, whose indexes the broker reads at startup.
+     * Takes the partitions in turn and moves from the end of the topic to its beginning, so that read-ahead never opens the object of
+     * a later fetch. Skips the last upload, whose indexes the broker reads at startup.
      */
     void measure(FetchConnection connection) throws IOException, InterruptedException {
-        long first = topicBytes - strideBytes - random.nextLong(strideBytes);
+        int partition = random.nextInt(partitions);
+        long first = topicBytes - lastUploadBytes - random.nextLong(strideBytes);
         for (long position = first; position >= 0; position -= strideBytes) {
             awaitQuietStore();
-            measure(connection, random.nextInt(partitions), position / partitions / PerfTools.RECORD_BYTES);
+            measure(connection, partition, position / partitions / PerfTools.RECORD_BYTES);
+            partition = (partition + 1) % partitions;
         }
     }
 
@@ -103,7 +110,8 @@ final class FirstFetches {
 
     void printSummary() {
         if (latencyMs.size() == 0) {
-            System.out.printf("first fetch: not measured; set MIB to at least %d%n", (2 * strideBytes) >> 20);
+            System.out.printf(
+                    "first fetch: not measured; set MIB to at least %d%n", (lastUploadBytes + strideBytes) >> 20);
             return;
         }
         System.out.printf(

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench;
 
+import io.freshet.tests.bench.HeadlineLoads.Load;
+import io.freshet.tests.bench.HeadlineTable.Column;
 import io.freshet.tests.bench.cluster.ClusterBench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalTime;
-import java.util.EnumMap;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Measures Apache Kafka, Freshet's block WAL and Freshet's S3 WAL with their default settings and prints one column for each. Started
@@ -22,12 +26,11 @@ public final class HeadlineBench {
     private static final String FAILOVER = "kill -9 of a broker until all its partitions accept writes (s)";
 
     private final Options options;
-    private final Map<String, Map<Column, String>> figures = new LinkedHashMap<>();
+    private final HeadlineTable table = new HeadlineTable();
 
-    private enum Column {
-        KAFKA,
-        BLOCK,
-        S3
+    private enum Part {
+        BROKER,
+        CLUSTER
     }
 
     /**
@@ -43,15 +46,18 @@ public final class HeadlineBench {
             Path work,
             HeadlineLoads.Size size,
             double moveGib,
-            int kills) {}
+            int kills,
+            Set<Column> columns,
+            Set<Part> parts,
+            Set<Load> loads) {}
 
     private HeadlineBench(Options options) {
         this.options = options;
     }
 
-    /** Arguments: the components of {@link Options} in order, then comma-separated lists of the columns and of the parts. */
+    /** Arguments: the components of {@link Options} in order, with sets as comma-separated lists. */
     public static void main(String[] arguments) throws Exception {
-        HeadlineBench bench = new HeadlineBench(new Options(
+        Options options = new Options(
                 Path.of(arguments[0]),
                 Path.of(arguments[1]),
                 arguments[2],
@@ -59,61 +65,66 @@ public final class HeadlineBench {
                 new HeadlineLoads.Size(
                         Integer.parseInt(arguments[4]), Integer.parseInt(arguments[5]), Integer.parseInt(arguments[6])),
                 Double.parseDouble(arguments[7]),
-                Integer.parseInt(arguments[8])));
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
-        for (String part : arguments[10].split(",", -1)) {
-            for (String column : arguments[9].split(",", -1)) {
-                bench.measure(part, Column.valueOf(column.toUpperCase(Locale.ROOT)));
-            }
-        }
-        bench.printTable();
+                Integer.parseInt(arguments[8]),
+                parse(Column.class, "SERVERS", arguments[9]),
+                parse(Part.class, "PARTS", arguments[10]),
+                parse(Load.class, "LOADS", arguments[11]));
+        Commands.killChildrenOnExit();
+        new HeadlineBench(options).run();
     }
 
-    private void measure(String part, Column column) throws Exception {
-        Path directory = Files.createDirectories(
-                options.work.resolve(part + "-" + column.name().toLowerCase(Locale.ROOT)));
-        System.out.printf("%tT %s, %s%n", LocalTime.now(), column, part);
+    private static <E extends Enum<E>> Set<E> parse(Class<E> type, String variable, String list) {
+        Set<E> values = EnumSet.noneOf(type);
+        for (String name : list.split(",", -1)) {
+            try {
+                values.add(Enum.valueOf(type, name.toUpperCase(Locale.ROOT)));
+            } catch (IllegalArgumentException e) {
+                String known = Arrays.toString(type.getEnumConstants()).toLowerCase(Locale.ROOT);
+                throw new IllegalArgumentException("Unknown value '" + name + "' in " + variable + "; use " + known, e);
+            }
+        }
+        return values;
+    }
+
+    private void run() throws Exception {
+        try {
+            if (options.parts.contains(Part.BROKER)) {
+                measureBrokers();
+            }
+            if (options.parts.contains(Part.CLUSTER)) {
+                for (Column column : options.columns) {
+                    measureCluster(column);
+                }
+            }
+        } finally {
+            table.print();
+        }
+    }
+
+    private void measureBrokers() throws Exception {
+        Path directory = Files.createDirectories(options.work.resolve("broker"));
+        System.out.printf("%tT Starting the servers%n", LocalTime.now());
+        List<HeadlineServer> servers = new ArrayList<>();
         // Only the S3 WAL needs an S3 server; try-with-resources skips a null resource.
-        try (StoreProcess store = column == Column.S3 ? startStore(directory) : null) {
-            String bucket = store == null ? "" : store.uri();
-            switch (part) {
-                case "broker" -> measureBroker(column, directory, bucket);
-                case "cluster" -> measureCluster(column, directory, bucket);
-                default -> throw new IllegalArgumentException("Unknown part " + part + "; use broker or cluster");
+        try (StoreProcess store = options.columns.contains(Column.S3) ? startStore(directory) : null) {
+            try {
+                for (Column column : options.columns) {
+                    Path own = Files.createDirectories(directory.resolve(name(column)));
+                    servers.add(HeadlineServer.start(column, options.home, options.kafkaLibraries, own, store));
+                }
+                System.out.printf("%tT Warming up%n", LocalTime.now());
+                Turns turns = new Turns(servers, directory.resolve("sync.log"));
+                HeadlineLoads.run(options.loads, options.size, turns, table, store);
+            } finally {
+                servers.forEach(HeadlineServer::close);
             }
         }
         Commands.delete(directory);
     }
 
-    private StoreProcess startStore(Path directory) throws IOException {
-        return StoreProcess.start(
-                options.storeClassPath, directory.resolve("s3"), directory.resolve("s3.log"), LATENCY_SEED);
-    }
-
-    private void measureBroker(Column column, Path directory, String bucket) throws Exception {
-        int port = ServerProcess.freePort();
-        try (ServerProcess server = switch (column) {
-            case KAFKA ->
-                new KafkaServer(options.kafkaLibraries, "1g")
-                        .start(directory, port, ServerProcess.freePort(), Map.of());
-            case BLOCK -> ServerProcess.up(options.home, directory, port, 0);
-            case S3 ->
-                ServerProcess.up(
-                        options.home,
-                        directory,
-                        port,
-                        0,
-                        StoreProcess.credentials(),
-                        List.of("--wal", "s3", "--bucket", bucket));
-        }) {
-            PerfTools tools = new PerfTools(options.home, server.bootstrap(), directory.resolve("client.log"));
-            new HeadlineLoads(server, tools, options.size, (figure, value) -> record(column, figure, value)).run();
-        }
-    }
-
-    private void measureCluster(Column column, Path directory, String bucket) throws Exception {
+    private void measureCluster(Column column) throws Exception {
+        Path directory = Files.createDirectories(options.work.resolve("cluster-" + name(column)));
+        System.out.printf("%tT %s, cluster%n", LocalTime.now(), column);
         // A block WAL on a local disk has no failover to measure.
         boolean failsOver = column != Column.BLOCK;
         ClusterBench cluster =
@@ -123,34 +134,30 @@ public final class HeadlineBench {
             case BLOCK ->
                 cluster.measureFreshet(
                         options.home, directory, Map.of("wal.lanes", "block", "wal.lane", "block"), Map.of());
-            case S3 ->
-                cluster.measureFreshet(
-                        options.home, directory, Map.of("storage.uri", bucket), StoreProcess.credentials());
+            case S3 -> {
+                try (StoreProcess store = startStore(directory)) {
+                    yield cluster.measureFreshet(
+                            options.home, directory, Map.of("storage.uri", store.uri()), StoreProcess.credentials());
+                }
+            }
         };
-        double failoverSeconds = results.getOrDefault(ClusterBench.LAST_PARTITION_MS, Double.NaN) / 1000;
-        record(
-                column,
-                FAILOVER,
-                failsOver ? String.format(Locale.ROOT, "%.1f", failoverSeconds) : "waits for the broker");
-        record(
+        if (failsOver) {
+            table.add(column, FAILOVER, 1, results.getOrDefault(ClusterBench.LAST_PARTITION_MS, Double.NaN) / 1000);
+        }
+        table.add(
                 column,
                 "Move half of " + options.moveGib + " GiB to a new broker (s)",
-                String.format(Locale.ROOT, "%.2f", results.getOrDefault(ClusterBench.HALF_MOVED_SECONDS, Double.NaN)));
+                2,
+                results.getOrDefault(ClusterBench.HALF_MOVED_SECONDS, Double.NaN));
+        Commands.delete(directory);
     }
 
-    private void record(Column column, String figure, String value) {
-        System.out.printf("%tT %s: %s: %s%n", LocalTime.now(), column, figure, value);
-        figures.computeIfAbsent(figure, name -> new EnumMap<>(Column.class)).put(column, value);
+    private StoreProcess startStore(Path directory) throws IOException {
+        return StoreProcess.start(
+                options.storeClassPath, directory.resolve("bucket"), directory.resolve("s3.log"), LATENCY_SEED);
     }
 
-    private void printTable() {
-        System.out.printf("%n| Figure | Apache Kafka | Freshet, block WAL | Freshet, S3 WAL |%n|---|---|---|---|%n");
-        figures.forEach((figure, values) -> {
-            System.out.print("| " + figure + " |");
-            for (Column column : Column.values()) {
-                System.out.print(" " + values.getOrDefault(column, "–") + " |");
-            }
-            System.out.println();
-        });
+    private static String name(Column column) {
+        return column.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -28,8 +28,8 @@ record PerfTools(Path home, String bootstrap, Path log) {
             return (double) records * RECORD_BYTES / (1 << 20);
         }
 
-        Transfer plus(Transfer other) {
-            return new Transfer(records + other.records, seconds + other.seconds);
+        double gib() {
+            return mib() / 1024;
         }
     }
 
@@ -44,9 +44,9 @@ record PerfTools(Path home, String bootstrap, Path log) {
         return complete(records, Long.parseLong(summary.group(1)), Double.parseDouble(summary.group(2)));
     }
 
-    /** Produces at a fixed rate with default settings. An additional, unmeasured quarter of the records warms up the client. */
-    Latency produceAtRate(String topic, long records, int recordsPerSecond) throws IOException, InterruptedException {
-        long warmUp = records / 4;
+    /** Produces at a fixed rate with default settings. The first {@code warmUp} records are additional and are not measured. */
+    Latency produceAtRate(String topic, long warmUp, long records, int recordsPerSecond)
+            throws IOException, InterruptedException {
         Matcher summary = runProducer(
                 topic,
                 warmUp + records,
@@ -54,9 +54,10 @@ record PerfTools(Path home, String bootstrap, Path log) {
         return new Latency(Integer.parseInt(summary.group(3)), Integer.parseInt(summary.group(4)));
     }
 
-    /** Reads from the beginning of the topic in a new group. The time excludes joining the group. */
-    Transfer consume(String topic, long records) throws IOException, InterruptedException {
-        List<String> lines = run("kafka-consumer-perf-test.sh", topic, records, List.of("--timeout", "60000"));
+    /** Reads from the beginning of the topics that match {@code regex}, in a new group. The time excludes joining the group. */
+    Transfer consume(String regex, long records) throws IOException, InterruptedException {
+        List<String> lines =
+                run("kafka-consumer-perf-test.sh", records, List.of("--include", regex, "--timeout", "60000"));
         for (int i = 0; i + 1 < lines.size(); i++) {
             if (lines.get(i).startsWith("start.time")) {
                 List<String> names = List.of(lines.get(i).split(", ", -1));
@@ -80,21 +81,20 @@ record PerfTools(Path home, String bootstrap, Path log) {
     /** Returns the last summary, which covers the steady state if there was a warm-up. */
     private Matcher runProducer(String topic, long records, List<String> options)
             throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(List.of("--record-size", Integer.toString(RECORD_BYTES)));
+        List<String> all = new ArrayList<>(List.of("--topic", topic, "--record-size", Integer.toString(RECORD_BYTES)));
         all.addAll(options);
-        return run("kafka-producer-perf-test.sh", topic, records, all).stream()
+        return run("kafka-producer-perf-test.sh", records, all).stream()
                 .map(PRODUCER_SUMMARY::matcher)
                 .filter(Matcher::find)
                 .reduce((first, second) -> second)
                 .orElseThrow(() -> new IOException("The producer printed no summary; see " + log));
     }
 
-    private List<String> run(String script, String topic, long records, List<String> options)
+    private List<String> run(String script, long records, List<String> options)
             throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(List.of(home.resolve("bin").resolve(script).toString()));
-        command.addAll(
-                List.of("--bootstrap-server", bootstrap, "--topic", topic, "--num-records", Long.toString(records)));
+        command.addAll(List.of("--bootstrap-server", bootstrap, "--num-records", Long.toString(records)));
         command.addAll(options);
         // The tools format numbers in the default locale.
         Commands.run(command, Map.of("KAFKA_OPTS", "-Duser.language=en -Duser.country=US"), log);

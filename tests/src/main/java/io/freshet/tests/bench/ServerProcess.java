@@ -4,6 +4,7 @@ package io.freshet.tests.bench;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +38,7 @@ final class ServerProcess implements AutoCloseable {
         Process process = builder.start();
         ServerProcess server = new ServerProcess(name, process, "127.0.0.1:" + port);
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
-        while (!server.answers()) {
+        while (!isListening(port) || !server.answers()) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
                 server.close();
                 throw new IOException(name + " did not start; see " + log);
@@ -67,6 +68,15 @@ final class ServerProcess implements AutoCloseable {
                 Integer.toString(httpPort)));
         command.addAll(options);
         return start("freshet", command, environment, work.resolve("freshet.log"), port);
+    }
+
+    /** Checked first, because the admin client logs a warning for every refused connection. */
+    private static boolean isListening(int port) {
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+            return socket.isConnected();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private boolean answers() throws InterruptedException {

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.bench;
+
+import io.freshet.tests.bench.HeadlineTable.Column;
+import io.freshet.tests.bench.PerfTools.Transfer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/** The single broker of one column, with its clients and the size of its topics. Used by one thread. */
+final class HeadlineServer implements AutoCloseable {
+    private final Column column;
+    private final ServerProcess process;
+    private final int httpPort;
+    private final PerfTools tools;
+    private final Map<String, Long> recordsByTopic = new HashMap<>();
+
+    private HeadlineServer(Column column, ServerProcess process, int httpPort, PerfTools tools) {
+        this.column = column;
+        this.process = process;
+        this.httpPort = httpPort;
+        this.tools = tools;
+    }
+
+    /**
+     * Starts the server with its default settings.
+     *
+     * @param home the distribution
+     * @param store the S3 server, which only the S3 WAL needs
+     */
+    static HeadlineServer start(
+            Column column, Path home, Path kafkaLibraries, Path directory, @Nullable StoreProcess store)
+            throws IOException, InterruptedException {
+        int port = ServerProcess.freePort();
+        int secondPort = ServerProcess.freePort();
+        String bucket = store == null ? "" : store.uri();
+        ServerProcess process = switch (column) {
+            case KAFKA -> new KafkaServer(kafkaLibraries, "1g").start(directory, port, secondPort, Map.of());
+            case BLOCK -> ServerProcess.up(home, directory, port, secondPort);
+            case S3 ->
+                ServerProcess.up(
+                        home,
+                        directory,
+                        port,
+                        secondPort,
+                        StoreProcess.credentials(),
+                        List.of("--wal", "s3", "--bucket", bucket));
+        };
+        PerfTools tools = new PerfTools(home, process.bootstrap(), directory.resolve("client.log"));
+        return new HeadlineServer(column, process, secondPort, tools);
+    }
+
+    Column column() {
+        return column;
+    }
+
+    PerfTools tools() {
+        return tools;
+    }
+
+    double cpuSeconds() {
+        return process.cpuSeconds();
+    }
+
+    /** The sum of the lines of Freshet's metrics that begin with {@code prefix}. */
+    double metric(String prefix) throws IOException, InterruptedException {
+        return ServerMetrics.of(httpPort).sum(prefix);
+    }
+
+    void createTopicIfAbsent(String topic, int partitions) throws ExecutionException, InterruptedException {
+        if (recordsByTopic.putIfAbsent(topic, 0L) == null) {
+            new Workloads(process).createTopic(topic, partitions, Map.of());
+        }
+    }
+
+    /** Produces as fast as possible to an existing topic. */
+    Transfer produce(String topic, long records, List<String> settings) throws IOException, InterruptedException {
+        recordsByTopic.merge(topic, records, Long::sum);
+        return tools.produce(topic, records, settings);
+    }
+
+    /** The topics whose names match {@code regex}. */
+    List<String> topics(String regex) {
+        return recordsByTopic.keySet().stream()
+                .filter(topic -> topic.matches(regex))
+                .toList();
+    }
+
+    /** The number of records that {@link #produce} wrote to the topics whose names match {@code regex}. */
+    long records(String regex) {
+        return topics(regex).stream()
+                .mapToLong(topic -> recordsByTopic.getOrDefault(topic, 0L))
+                .sum();
+    }
+
+    @Override
+    public void close() {
+        process.close();
+    }
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.bench;
+
+import io.freshet.tests.bench.HeadlineTable.Column;
+import io.freshet.tests.bench.PerfTools.Latency;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+
+/** The loads of {@link HeadlineBench} that produce at a fixed rate. Used by one thread. */
+final class LatencyLoads {
+    private static final String TOPIC = "steady";
+    private static final int LOW_RATE = 1000;
+    private static final int STEADY_RATE = 10_000;
+    private static final int POLL_MS = 100;
+
+    /** The default of both Freshet's storage.delete.grace.ms and Kafka's log.segment.delete.delay.ms. */
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** How much earlier than necessary a turn starts, to allow for variation in its duration. */
+    private static final long MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final String FRESH = "Produce p99 at 10 MB/s, fresh server (ms)";
+    private static final String AFTER_DELETION = "Produce p99 at 10 MB/s, after writes and deletions (ms)";
+    private static final String DELETED_OBJECTS = "freshet_storage_reaper_deleted_total";
+
+    private final Turns turns;
+    private final HeadlineTable table;
+    private final HeadlineLoads.Size size;
+    private final Map<Column, Schedule> schedules = new EnumMap<>(Column.class);
+
+    /** When the next turn of the deletion load starts to write, and when it starts the measured producer. */
+    private record Schedule(long writeNanos, long measureNanos) {}
+
+    LatencyLoads(Turns turns, HeadlineTable table, HeadlineLoads.Size size) {
+        this.turns = turns;
+        this.table = table;
+        this.size = size;
+    }
+
+    void lowRate() throws Exception {
+        turns.take(size.rounds(), ThroughputLoads.ALL, (server, round) -> {
+            server.createTopicIfAbsent(TOPIC, ThroughputLoads.PARTITIONS);
+            long records = (long) LOW_RATE * size.seconds();
+            Latency latency = server.tools().produceAtRate(TOPIC, records / 3, records, LOW_RATE);
+            table.add(server.column(), "Produce latency at 1,000 records/s, p50 (ms)", 0, latency.p50Ms());
+            table.add(server.column(), "Produce latency at 1,000 records/s, p99 (ms)", 0, latency.p99Ms());
+        });
+    }
+
+    void fresh() throws Exception {
+        turns.take(size.rounds(), ThroughputLoads.ON_DISK, (server, round) -> {
+            server.createTopicIfAbsent(TOPIC, ThroughputLoads.PARTITIONS);
+            table.add(server.column(), FRESH, 0, produceSteadily(server).p99Ms());
+        });
+    }
+
+    /**
+     * Each turn writes a new topic and then deletes it, with the topics that the same round of the other loads wrote, as the measured
+     * window opens. A server's turns are one grace period apart, so the files of one round are removed during the window of the next.
+     */
+    void afterDeletion() throws Exception {
+        turns.take(size.rounds(), ThroughputLoads.ON_DISK, this::writeDeleteAndMeasure);
+        table.addRatio("Produce p99 after writes and deletions / fresh server", AFTER_DELETION, FRESH);
+    }
+
+    private void writeDeleteAndMeasure(HeadlineServer server, int round) throws Exception {
+        Column column = server.column();
+        String written = "deleted-" + round;
+        String ofRound = ".*-" + round;
+        server.createTopicIfAbsent(TOPIC, ThroughputLoads.PARTITIONS);
+        server.createTopicIfAbsent(written, ThroughputLoads.PARTITIONS);
+        Schedule schedule = schedules.getOrDefault(column, new Schedule(System.nanoTime(), System.nanoTime()));
+        long writeNanos = sleepUntil(schedule.writeNanos);
+        ThroughputLoads.Client.LARGE_BATCHES.produce(server, written, size.seconds());
+        long measureNanos = sleepUntil(schedule.measureNanos);
+        schedules.put(column, new Schedule(writeNanos + GRACE_NANOS - MARGIN_NANOS, measureNanos + GRACE_NANOS));
+
+        try (Admin admin =
+                Admin.create(Map.of("bootstrap.servers", server.tools().bootstrap()))) {
+            long warmUpEnd = countRecords(admin) + warmUpRecords();
+            FutureTask<Latency> producer = new FutureTask<>(() -> produceSteadily(server));
+            new Thread(producer, "steady-producer").start();
+            while (!producer.isDone() && countRecords(admin) < warmUpEnd) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MS);
+            }
+            double objects = column == Column.KAFKA ? 0 : server.metric(DELETED_OBJECTS);
+            admin.deleteTopics(server.topics(ofRound)).all().get();
+            table.add(column, AFTER_DELETION, 0, producer.get().p99Ms());
+            double gib = (double) server.records(ofRound) * PerfTools.RECORD_BYTES / (1 << 30);
+            table.add(column, "Topics deleted as that window opens (GiB)", 1, gib);
+            if (column != Column.KAFKA) {
+                table.add(column, "Objects deleted during that window", 0, server.metric(DELETED_OBJECTS) - objects);
+            }
+        }
+    }
+
+    private static long sleepUntil(long dueNanos) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
+        return System.nanoTime();
+    }
+
+    private static long countRecords(Admin admin) throws ExecutionException, InterruptedException {
+        Map<TopicPartition, OffsetSpec> ends = IntStream.range(0, ThroughputLoads.PARTITIONS)
+                .boxed()
+                .collect(Collectors.toMap(
+                        partition -> new TopicPartition(TOPIC, partition), key -> OffsetSpec.latest()));
+        return admin.listOffsets(ends).all().get().values().stream()
+                .mapToLong(ListOffsetsResultInfo::offset)
+                .sum();
+    }
+
+    private long warmUpRecords() {
+        return (long) STEADY_RATE * size.seconds() * 2 / 3;
+    }
+
+    /** By default the window lasts 10 s, which is the interval at which Freshet looks for objects to delete. */
+    private Latency produceSteadily(HeadlineServer server) throws Exception {
+        long records = (long) STEADY_RATE * size.seconds() * 5 / 3;
+        return server.tools().produceAtRate(TOPIC, warmUpRecords(), records, STEADY_RATE);
+    }
+}
