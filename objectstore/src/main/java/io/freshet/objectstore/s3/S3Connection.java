@@ -6,8 +6,6 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.ssl.SslProvider;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -114,8 +112,8 @@ final class S3Connection implements AutoCloseable {
                 .readTimeout(timeout.plusSeconds(settings.partSizeBytes() >> 20))
                 .writeTimeout(timeout)
                 .tcpKeepAlive(true)
-                .sslProvider(SslProvider.JDK) // else the SDK would take the listeners' BoringSSL
-                .eventLoopGroup(SdkEventLoopGroup.create(eventLoops, NioSocketChannel::new));
+                .sslProvider(TlsChoice.of(settings.endpoint(), System.getProperties()))
+                .eventLoopGroup(SdkEventLoopGroup.create(eventLoops, LargeChunks::newChannel));
     }
 
     /** Ends requests in flight with errors and stops the event loops in the background. */

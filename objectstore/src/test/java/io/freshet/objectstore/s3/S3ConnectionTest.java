@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.objectstore.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.netty.handler.ssl.SslProvider;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.List;
+import java.util.Properties;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.async.AsyncRequestBody;
+import software.amazon.awssdk.core.async.AsyncResponseTransformer;
+
+/** The SDK's client against a local HTTPS server that stores one object. Its certificate is valid only for 127.0.0.1. */
+class S3ConnectionTest {
+    private static final String PASSWORD = "secret";
+    private static final Properties ORIGINAL = new Properties();
+
+    private static Path keyStore;
+    private static HttpServer server;
+    private static volatile byte[] stored = new byte[1];
+
+    @BeforeAll
+    static void startServer(@TempDir Path directory) throws Exception {
+        ORIGINAL.putAll(System.getProperties());
+        keyStore = directory.resolve("server.p12");
+        Process keytool = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "keytool")
+                                .toString(),
+                        "-genkeypair",
+                        "-keyalg",
+                        "EC",
+                        "-dname",
+                        "CN=store",
+                        "-ext",
+                        "san=ip:127.0.0.1",
+                        "-keystore",
+                        keyStore.toString(),
+                        "-storepass",
+                        PASSWORD)
+                .start();
+        assertThat(keytool.waitFor()).isZero();
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(KeyStore.getInstance(keyStore.toFile(), PASSWORD.toCharArray()), PASSWORD.toCharArray());
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(keys.getKeyManagers(), null, null);
+        HttpsServer https = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        https.setHttpsConfigurator(new HttpsConfigurator(tls));
+        https.createContext("/", exchange -> {
+            if (exchange.getRequestMethod().equals("PUT")) {
+                stored = exchange.getRequestBody().readAllBytes();
+                exchange.sendResponseHeaders(200, -1);
+                exchange.close();
+                return;
+            }
+            exchange.sendResponseHeaders(200, stored.length);
+            try (OutputStream body = exchange.getResponseBody()) {
+                body.write(stored);
+            }
+        });
+        https.start();
+        server = https;
+    }
+
+    @AfterAll
+    static void stopServer() {
+        server.stop(0);
+    }
+
+    @AfterEach
+    void restoreProperties() {
+        for (String name : List.of("javax.net.ssl.trustStore", "javax.net.ssl.trustStorePassword")) {
+            System.getProperties().compute(name, (key, value) -> ORIGINAL.get(key));
+        }
+    }
+
+    private static void trustServer() {
+        System.setProperty("javax.net.ssl.trustStore", keyStore.toString());
+        System.setProperty("javax.net.ssl.trustStorePassword", PASSWORD);
+    }
+
+    private static S3Connection connect(String host) {
+        URI endpoint = URI.create("https://" + host + ":" + server.getAddress().getPort());
+        return S3Connection.open(
+                new S3Settings(
+                        "b", "", endpoint, "us-east-1", true, false, 2, 30_000, 16 << 20, 1, Encryption.OF_BUCKET),
+                "s3-test",
+                StaticCredentialsProvider.create(AwsBasicCredentials.create("a", "b")));
+    }
+
+    private static byte[] get(S3Connection connection) throws Exception {
+        return connection
+                .client()
+                .getObject(r -> r.bucket("b").key("k"), AsyncResponseTransformer.toBytes())
+                .get(30, TimeUnit.SECONDS)
+                .asByteArray();
+    }
+
+    @Test
+    void bodiesAreIntactAndArriveInLargeChunks() throws Exception {
+        trustServer();
+        byte[] bytes = new byte[2 << 20];
+        new Random(1).nextBytes(bytes);
+        try (S3Connection connection = connect("127.0.0.1")) {
+            connection
+                    .client()
+                    .putObject(r -> r.bucket("b").key("k"), AsyncRequestBody.fromBytes(bytes))
+                    .get(30, TimeUnit.SECONDS);
+            assertThat(get(connection)).isEqualTo(bytes);
+            List<Integer> sizes = new CopyOnWriteArrayList<>();
+            connection
+                    .client()
+                    .getObject(r -> r.bucket("b").key("k"), AsyncResponseTransformer.toPublisher())
+                    .thenCompose(body -> body.subscribe(chunk -> sizes.add(chunk.remaining())))
+                    .get(30, TimeUnit.SECONDS);
+            assertThat(sizes).anyMatch(size -> size > 8 * 1024).allMatch(size -> size <= LargeChunks.CHUNK_BYTES);
+        }
+    }
+
+    @Test
+    void anUntrustedCertificateIsRejected() {
+        try (S3Connection connection = connect("127.0.0.1")) {
+            assertThatThrownBy(() -> get(connection))
+                    .hasStackTraceContaining(SSLHandshakeException.class.getName())
+                    .hasStackTraceContaining("certification path");
+        }
+    }
+
+    @Test
+    void aCertificateOfAnotherHostIsRejected() {
+        trustServer();
+        try (S3Connection connection = connect("localhost")) {
+            assertThatThrownBy(() -> get(connection))
+                    .hasStackTraceContaining(SSLHandshakeException.class.getName())
+                    .hasStackTraceContaining("matching localhost");
+        }
+    }
+
+    @Test
+    void boringSslIsTheDefaultForHttps() {
+        Properties system = new Properties();
+        system.setProperty("javax.net.ssl.trustStore", "private-ca.p12");
+        assertThat(TlsChoice.of(null, system)).isEqualTo(SslProvider.OPENSSL);
+        assertThat(TlsChoice.of(URI.create("https://store"), system)).isEqualTo(SslProvider.OPENSSL);
+        assertThat(TlsChoice.of(URI.create("http://store"), system)).isEqualTo(SslProvider.JDK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "jdk.tls.client.protocols",
+                "javax.net.ssl.keyStore",
+                "javax.net.debug",
+                "java.security.properties"
+            })
+    void theJdkIsUsedIfItsTlsIsConfigured(String name) {
+        Properties system = new Properties();
+        system.setProperty(name, "x");
+        assertThat(TlsChoice.of(null, system)).isEqualTo(SslProvider.JDK);
+    }
+}
