@@ -119,7 +119,13 @@ final class SlotLane implements SlotWrite.Listener {
                 inFlight.isEmpty(),
                 parts.slots.latency().medianNs());
         return inFlight.isEmpty() && !config.batching().isBudgetStrict()
-                ? Math.min(companyNs, writers.delayNs(nowNs, batch.newestAtNs(), batch.sizeBytes()))
+                ? Math.min(
+                        companyNs,
+                        writers.delayNs(
+                                nowNs,
+                                batch.newestAtNs(),
+                                batch.sizeBytes(),
+                                batch.entries().size()))
                 : companyNs;
     }
 
@@ -175,7 +181,7 @@ final class SlotLane implements SlotWrite.Listener {
                     e));
             return;
         }
-        writers.closed(nowNs, openedAtNs, batch.sizeBytes());
+        writers.closed(nowNs, openedAtNs, batch.sizeBytes(), entriesOfSlot.size());
         batch.close();
         pacer.closed(nowNs);
         parts.slots.metrics().closed(nowNs - openedAtNs);
@@ -213,7 +219,7 @@ final class SlotLane implements SlotWrite.Listener {
             slotsInFlight = inFlight.size();
             fenceWatch.proved(slot.startedAtNs(), slot.startedAtWallMs());
             if (inFlight.isEmpty()) {
-                writers.answered(now(), batch.sizeBytes());
+                writers.answered(now(), batch.sizeBytes(), batch.entries().size());
             }
             complete(slot);
         }

@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
  * bytes kept coming while the last slot was on its way, writers do not wait for answers, or more of them write than before: then
  * batches wait as ever, and what waiting brings is learned anew.
  *
+ * <p>The entries of a request arrive one by one. A slot that ends within a request delays its response by a whole round, and the next batch
+ * then lacks a request. A batch is therefore done at once only if it also has as many entries as the writers had in flight.
+ *
  * <p>Pure: time is an argument. Used by the lane only.
  */
 final class WaitingWriters {
@@ -29,6 +32,10 @@ final class WaitingWriters {
     private double usualBytes;
     private double sparedBytes;
     private long lastBytes;
+    private int lastEntries;
+    private int inFlightEntries;
+    private boolean hasLeftovers;
+    private int expectedEntries;
     private long closedAtNs;
     private boolean areWaiting;
 
@@ -41,17 +48,19 @@ final class WaitingWriters {
      *
      * @param newestNs when its newest entry came
      */
-    long delayNs(long nowNs, long newestNs, long sizeBytes) {
+    long delayNs(long nowNs, long newestNs, long sizeBytes, int entries) {
         if (!areWaiting || samples < LEAST_SAMPLES || sizeBytes + sparedBytes < usualBytes) {
             return Long.MAX_VALUE;
         }
-        return sizeBytes >= ALIKE * lastBytes ? 0 : Math.max(0, newestNs + QUIET_NS - nowNs);
+        boolean isComplete = sizeBytes >= ALIKE * lastBytes && entries >= expectedEntries;
+        return isComplete ? 0 : Math.max(0, newestNs + QUIET_NS - nowNs);
     }
 
     /** A batch became a slot. One that had waited for long tells what waiting brings. */
-    void closed(long nowNs, long openedNs, long sizeBytes) {
+    void closed(long nowNs, long openedNs, long sizeBytes, int entries) {
         closedAtNs = nowNs;
         lastBytes = sizeBytes;
+        lastEntries = entries;
         if (nowNs - openedNs >= maxAgeNs / 2) {
             samples++;
             usualBytes = Math.max(sizeBytes, (usualBytes + sizeBytes) / 2);
@@ -65,8 +74,13 @@ final class WaitingWriters {
      * The last slot on its way was answered.
      *
      * @param newBytes what has come since it was closed
+     * @param newEntries the number of entries that hold these bytes
      */
-    void answered(long nowNs, long newBytes) {
+    void answered(long nowNs, long newBytes, int newEntries) {
+        // A slot that began with leftovers may lack a request, so the round before it counts as well.
+        expectedEntries = Math.max(lastEntries + newEntries, hasLeftovers ? inFlightEntries : 0);
+        inFlightEntries = lastEntries + newEntries;
+        hasLeftovers = newEntries > 0;
         double usualInThatTime = usualBytes * (nowNs - closedAtNs) / maxAgeNs;
         areWaiting = newBytes <= usualInThatTime / 2;
     }

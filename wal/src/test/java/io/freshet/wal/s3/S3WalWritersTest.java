@@ -32,6 +32,8 @@ class S3WalWritersTest {
     private double carriedMs;
     /** So many requests in closed loops are not followed by another. */
     private int leaving;
+    /** Whether the WAL runs before it has the last batch of a request. */
+    private boolean isLastBatchLate;
 
     S3WalWritersTest() {
         owner = cluster.open();
@@ -73,17 +75,23 @@ class S3WalWritersTest {
 
     private void request(int batches) {
         int[] left = {batches};
-        for (int i = 0; i < batches; i++) {
-            append(batch, () -> {
-                if (--left[0] > 0) {
-                    return;
-                }
-                if (leaving > 0) {
-                    leaving--;
-                } else {
-                    cluster.runtime.schedule(1 + random.nextInt(6), () -> request(batches));
-                }
-            });
+        Runnable onDurable = () -> {
+            if (--left[0] > 0) {
+                return;
+            }
+            if (leaving > 0) {
+                leaving--;
+            } else {
+                cluster.runtime.schedule(1 + random.nextInt(6), () -> request(batches));
+            }
+        };
+        for (int i = 1; i < batches; i++) {
+            append(batch, onDurable);
+        }
+        if (isLastBatchLate) {
+            cluster.runtime.schedule(1, () -> append(batch, onDurable));
+        } else {
+            append(batch, onDurable);
         }
     }
 
@@ -146,6 +154,17 @@ class S3WalWritersTest {
         Pace many = five.measure(60);
         assertThat(many.megabytesPerSecond).as(text(many)).isGreaterThan(40);
         assertThat(many.putsPerGib).as(text(many)).isLessThan(1638 / 5.0 * 1.08);
+    }
+
+    /** Five requests of 16 batches are 1,280 KiB, 819 of which are a GiB. */
+    @Test
+    void slotsDoNotEndWithinRequestsOfManyPartitions() {
+        isLastBatchLate = true;
+        closedLoop(5, 16);
+        measure(5);
+        Pace pace = measure(60);
+        assertThat(pace.megabytesPerSecond).as(text(pace)).isGreaterThan(21);
+        assertThat(pace.putsPerGib).as(text(pace)).isLessThan(819 * 1.08);
     }
 
     @Test

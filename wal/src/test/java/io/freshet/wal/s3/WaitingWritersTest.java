@@ -11,17 +11,22 @@ class WaitingWritersTest {
 
     private final WaitingWriters writers = new WaitingWriters(S3WalConfig.Batching.DEFAULT);
     private long nowMs = 10_000;
+    private int entryBytes = 100;
 
     /** A batch that was open for so long became a slot, which was answered 40 ms later; {@code newBytes} came meanwhile. */
     private void slot(long ageMs, long sizeBytes, long newBytes) {
         nowMs += ageMs;
-        writers.closed(nowMs * MS, (nowMs - ageMs) * MS, sizeBytes);
+        writers.closed(nowMs * MS, (nowMs - ageMs) * MS, sizeBytes, entries(sizeBytes));
         nowMs += 40;
-        writers.answered(nowMs * MS, newBytes);
+        writers.answered(nowMs * MS, newBytes, entries(newBytes));
+    }
+
+    private int entries(long sizeBytes) {
+        return (int) ((sizeBytes + entryBytes - 1) / entryBytes);
     }
 
     private long delayMs(long sizeBytes, long quietMs) {
-        long delayNs = writers.delayNs(nowMs * MS, (nowMs - quietMs) * MS, sizeBytes);
+        long delayNs = writers.delayNs(nowMs * MS, (nowMs - quietMs) * MS, sizeBytes, entries(sizeBytes));
         return delayNs == NEVER ? -1 : delayNs / MS;
     }
 
@@ -35,6 +40,26 @@ class WaitingWritersTest {
         assertThat(delayMs(900, 0)).as("the rest may come at once").isEqualTo(8);
         assertThat(delayMs(900, 8)).isZero();
         assertThat(delayMs(800, 100)).as("waiting brings more").isEqualTo(-1);
+    }
+
+    @Test
+    void aBatchWaitsForTheLastEntryOfALargeRequest() {
+        entryBytes = 10;
+        slot(200, 800, 0);
+        slot(200, 800, 0);
+        assertThat(delayMs(790, 0)).isEqualTo(8);
+        assertThat(delayMs(800, 0)).isZero();
+    }
+
+    @Test
+    void aSplitRequestDoesNotCauseTheNextSplit() {
+        entryBytes = 10;
+        slot(200, 800, 0);
+        slot(200, 800, 0);
+        slot(10, 790, 10);
+        slot(200, 650, 0);
+        assertThat(delayMs(730, 0)).isEqualTo(8);
+        assertThat(delayMs(800, 0)).isZero();
     }
 
     @Test
