@@ -28,7 +28,8 @@ import java.util.TreeSet;
  *
  * <ul>
  *   <li>{@code file:///path} or {@code file://relative/path}, as it is or with %-escapes, with {@code threads} (8), {@code readThreads} (one per processor, 2 to 4),
- *       {@code openFiles} (256) and {@code direct} (true: objects of 1 MiB and more go past the page cache);
+ *       {@code openFiles} (256), {@code pace} (true: large writes and deletions pause for a WAL on the same disk) and
+ *       {@code direct} (true: objects of 1 MiB and more go past the page cache);
  *   <li>{@code s3://bucket}, with {@code endpoint} (AWS), {@code region} (SDK's chain; us-east-1 with an endpoint),
  *       {@code pathStyle} (false), {@code prefix} (none), {@code checksum} (when_required or when_supported),
  *       {@code maxConcurrency} (64 connections for reads and as many for all else), {@code attemptTimeoutMs} (10000, besides a second for every MiB),
@@ -42,7 +43,7 @@ import java.util.TreeSet;
  */
 public final class ObjectStores {
     private static final Set<String> COMMON_PARAMETERS = Set.of("maxAttempts");
-    private static final Set<String> FILE_PARAMETERS = Set.of("threads", "readThreads", "openFiles", "direct");
+    private static final Set<String> FILE_PARAMETERS = Set.of("threads", "readThreads", "openFiles", "direct", "pace");
     private static final Set<String> S3_PARAMETERS = Set.of(
             "endpoint",
             "region",
@@ -118,7 +119,8 @@ public final class ObjectStores {
                 uri.number("threads", 8, 1, 256),
                 uri.number("readThreads", readThreads(), 1, 256),
                 uri.number("openFiles", 256, 1, 100_000),
-                uri.flag("direct", true));
+                uri.flag("direct", true),
+                uri.flag("pace", true));
     }
 
     /** Reads verify what they bring: more threads than processors would take turns with the rest of the process. */

@@ -91,6 +91,28 @@ class FileStoreTest extends ObjectStoreContract {
     }
 
     @Test
+    void aLargeObjectIsGoneAtOnceAndItsSpaceByTheTimeTheStoreIsClosed() throws IOException {
+        get(store.put("large/a", List.of(ByteBuffer.allocate(5 << 20))));
+        get(store.delete(List.of("large/a")));
+        assertThat(listAll("", 10)).isEmpty();
+        assertFails(store.read("large/a", 0, ByteBuffer.allocate(1)), ErrorKind.MISSING);
+        store.close();
+        assertThat(directory.resolve("~tmp")).isEmptyDirectory();
+    }
+
+    @Test
+    void anOpenFileThatAnotherProcessHasDeletedAndTruncatedIsMissing() throws IOException {
+        get(store.put("large/a", List.of(ByteBuffer.allocate(5 << 20))));
+        get(store.read("large/a", 0, ByteBuffer.allocate(1)));
+        Path aside = Files.move(directory.resolve("large/a"), directory.resolve("~tmp/deleted~1"));
+        Files.write(aside, new byte[0]);
+        assertFails(store.read("large/a", 0, ByteBuffer.allocate(1)), ErrorKind.MISSING);
+        store.close();
+        open();
+        assertThat(aside).as("left by a crash").doesNotExist();
+    }
+
+    @Test
     void readsManyFilesThroughFewOpenOnes() {
         List<CompletableFuture<Void>> puts = IntStream.range(0, 40)
                 .mapToObj(i -> store.put("open/" + i, text(String.format("%03d", i))))
@@ -153,7 +175,7 @@ class FileStoreTest extends ObjectStoreContract {
                 fileStore.supportsFileAttributeView(UserDefinedFileAttributeView.class),
                 "the temporary directory's file system has no extended attributes");
         ScriptedFaults faults = new ScriptedFaults().then(Fault.Op.CREATE, Fault.of(Effect.LOST_ANSWER));
-        FileDriver driver = FileDriver.open(new FileSettings(directory, 2, 2, 4, true), Clock.system());
+        FileDriver driver = FileDriver.open(new FileSettings(directory, 2, 2, 4, true, true), Clock.system());
         try (ObjectStore faulty = fixture.over(
                 new FaultyDriver(driver, faults, fixture.scheduler, fixture.randomness), StoreFixture.FAST)) {
             assertThat(get(faulty.putIfAbsent("lost/a", text("x")))).isEqualTo(ObjectStore.PutOutcome.CREATED);
@@ -198,7 +220,7 @@ class FileStoreTest extends ObjectStoreContract {
     void aFolderThatVanishesUnderTheStoreIsNotMadeAnew() throws IOException {
         Path volume = directory.resolve("volume");
         try (ObjectStore other = fixture.over(
-                FileDriver.open(new FileSettings(volume, 2, 2, 4, true), Clock.system()), StoreFixture.FAST)) {
+                FileDriver.open(new FileSettings(volume, 2, 2, 4, true, true), Clock.system()), StoreFixture.FAST)) {
             get(other.put("a", text("x")));
             Files.move(volume, directory.resolve("unmounted"));
             assertThatThrownBy(() -> get(other.put("b", text("y")))).isInstanceOf(FreshetException.class);

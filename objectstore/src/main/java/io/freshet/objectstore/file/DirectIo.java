@@ -32,6 +32,9 @@ final class DirectIo {
     /** A usual block of an object fits in, wherever it begins. */
     private static final int BUFFER_BYTES = (1 << 20) + 2 * ALIGNMENT_BYTES;
 
+    /** A whole number of paced steps. */
+    private static final int WRITE_BYTES = 4 * DiskPace.STEP_BYTES;
+
     private final Deque<ByteBuffer> idleBuffers = new ConcurrentLinkedDeque<>();
 
     /** Null until the first large file has shown what its file system takes. */
@@ -67,35 +70,37 @@ final class DirectIo {
     }
 
     /** Both {@code position} and the size of {@code body} must be aligned. */
-    void write(FileChannel direct, long position, Body body) throws IOException {
+    void write(FileChannel direct, long position, Body body, DiskPace.Steps steps) throws IOException {
         ByteBuffer buffer = takeBuffer();
         try {
             long at = position;
+            buffer.limit(WRITE_BYTES);
             for (ByteBuffer view : body.views(BUFFER_BYTES)) {
                 while (view.hasRemaining()) {
                     int count = Math.min(view.remaining(), buffer.remaining());
                     buffer.put(view.slice(view.position(), count));
                     view.position(view.position() + count);
                     if (!buffer.hasRemaining()) {
-                        at = drain(buffer, direct, at);
+                        at = drain(buffer, direct, at, steps);
                     }
                 }
             }
-            drain(buffer, direct, at);
+            drain(buffer, direct, at, steps);
         } finally {
             idleBuffers.push(buffer);
         }
     }
 
     /** Returns the position after the bytes. */
-    private static long drain(ByteBuffer buffer, FileChannel direct, long position) throws IOException {
-        long at = position;
-        buffer.flip();
-        while (buffer.hasRemaining()) {
-            at += direct.write(buffer, at);
+    private static long drain(ByteBuffer buffer, FileChannel direct, long position, DiskPace.Steps steps)
+            throws IOException {
+        int end = buffer.flip().limit();
+        while (buffer.position() < end) {
+            buffer.limit(buffer.position() + Math.min(end - buffer.position(), steps.maxBytes()));
+            steps.run(() -> direct.write(buffer, position + buffer.position()));
         }
-        buffer.clear();
-        return at;
+        buffer.clear().limit(WRITE_BYTES);
+        return position + end;
     }
 
     /** As {@link FileChannel#read(ByteBuffer, long)}, from any position and into any buffer. */

@@ -19,9 +19,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +31,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Objects as files below one directory: key {@code a/b} is the file {@code a/b}. Creation is atomic between processes
@@ -47,13 +50,22 @@ public final class FileDriver implements StoreDriver {
     private final OpenFiles openFiles;
     private final ExecutorService readPool;
     private final ExecutorService pool;
+    private final ExecutorService freeingThread;
+    private final DiskPace pace;
+    private final DeletedFiles deletedFiles;
 
-    private FileDriver(Path root, ObjectFiles files, DirectIo directIo, FileSettings settings) {
+    private FileDriver(Path root, ObjectFiles files, DirectIo directIo, FileSettings settings, Clock clock) {
         this.root = root;
         this.files = files;
         this.openFiles = new OpenFiles(settings.openFiles(), directIo);
         this.readPool = Threads.pool("freshet-file-read", settings.readThreads(), QUEUE_LENGTH);
         this.pool = Threads.pool("freshet-file-store", settings.threads(), QUEUE_LENGTH);
+        this.freeingThread = Threads.pool("freshet-file-free", 1, QUEUE_LENGTH);
+        this.pace = new DiskPace(clock, LockSupport::parkNanos, settings.pace());
+        this.deletedFiles = new DeletedFiles(pace.background(), clock, freeingThread);
+        if (!settings.pace()) {
+            deletedFiles.hurry();
+        }
     }
 
     /** Opens the store and removes temporary files that a crash left; its directory is made by the first write. Blocking. */
@@ -66,14 +78,16 @@ public final class FileDriver implements StoreDriver {
         } catch (IOException e) {
             throw FileErrors.of("opening", "", root, e);
         }
-        return new FileDriver(root, files, directIo, settings);
+        return new FileDriver(root, files, directIo, settings, clock);
     }
 
     @Override
     public CompletableFuture<Void> put(String key, Body body, String nonce) {
         return run("put", key, () -> {
             Path target = files.pathOf(key);
-            files.replace(target, body, nonce);
+            try (DiskPace.Upload upload = pace.upload()) {
+                files.replace(target, body, nonce, upload);
+            }
             openFiles.invalidate(target);
             return null;
         });
@@ -101,7 +115,7 @@ public final class FileDriver implements StoreDriver {
     private CompletableFuture<Void> appendFrom(String key, PieceSource source, String nonce) {
         return source.next()
                 .thenCompose(piece -> run("put", key, () -> {
-                    files.append(Body.of(piece), nonce);
+                    files.append(Body.of(piece), nonce, pace.background());
                     return PieceSource.sizeBytes(piece) == 0;
                 }))
                 .thenCompose(isEnd -> isEnd ? CompletableFuture.completedFuture(null) : appendFrom(key, source, nonce));
@@ -141,14 +155,26 @@ public final class FileDriver implements StoreDriver {
     @Override
     public CompletableFuture<Void> read(String key, long position, ByteBuffer target) {
         return run(readPool, "read", key, () -> {
-            OpenFiles.Lease lease = openFiles.acquire(files.pathOf(key));
+            int start = target.position();
+            int limit = target.limit();
             try {
-                fill(lease, key, position, target);
-            } finally {
-                openFiles.release(lease);
+                readOpenFile(key, position, target);
+            } catch (FreshetException tooShort) {
+                // A deleted file is truncated even while it is open here, so only a newly opened one tells the truth.
+                openFiles.invalidate(files.pathOf(key));
+                readOpenFile(key, position, target.limit(limit).position(start));
             }
             return null;
         });
+    }
+
+    private void readOpenFile(String key, long position, ByteBuffer target) throws IOException {
+        OpenFiles.Lease lease = openFiles.acquire(files.pathOf(key));
+        try {
+            fill(lease, key, position, target);
+        } finally {
+            openFiles.release(lease);
+        }
     }
 
     private void fill(OpenFiles.Lease file, String key, long position, ByteBuffer target) throws IOException {
@@ -201,11 +227,12 @@ public final class FileDriver implements StoreDriver {
     public CompletableFuture<DeleteOutcome> delete(Collection<String> keys) {
         return run("delete", keys.isEmpty() ? "" : keys.iterator().next(), () -> {
             Map<String, String> failed = new HashMap<>();
+            List<Path> setAside = new ArrayList<>();
             Set<Path> touched = new HashSet<>();
             for (String key : keys) {
                 Path path = files.pathOf(key);
                 try {
-                    files.delete(path);
+                    files.delete(path, setAside::add);
                     touched.add(ObjectFiles.parentOf(path));
                 } catch (IOException e) {
                     failed.put(
@@ -215,6 +242,7 @@ public final class FileDriver implements StoreDriver {
                 openFiles.invalidate(path);
             }
             files.syncDirectories(touched);
+            setAside.forEach(deletedFiles::free);
             return new DeleteOutcome(failed);
         });
     }
@@ -262,6 +290,8 @@ public final class FileDriver implements StoreDriver {
     public void close() {
         Threads.stop(readPool, STOP_TIMEOUT);
         Threads.stop(pool, STOP_TIMEOUT);
+        deletedFiles.hurry();
+        Threads.stop(freeingThread, STOP_TIMEOUT);
         openFiles.close();
     }
 }

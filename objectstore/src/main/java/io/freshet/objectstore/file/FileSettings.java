@@ -11,5 +11,6 @@ import java.nio.file.Path;
  * @param readThreads threads for reads
  * @param openFiles files kept open for reading
  * @param direct whether large files go past the page cache, where the file system allows that
+ * @param pace whether large writes and deletions pause to leave the disk to a WAL
  */
-public record FileSettings(Path root, int threads, int readThreads, int openFiles, boolean direct) {}
+public record FileSettings(Path root, int threads, int readThreads, int openFiles, boolean direct, boolean pace) {}

@@ -11,15 +11,18 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +36,7 @@ final class ObjectFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(ObjectFiles.class);
     private static final String NONCE_ATTRIBUTE = "freshet.nonce";
+    private static final String DELETED_PREFIX = "deleted~";
     private static final int PLACE_ATTEMPTS = 100;
 
     private final Path root;
@@ -48,7 +52,7 @@ final class ObjectFiles {
     }
 
     /**
-     * Removes temporary files last changed before {@code oldestMs}. Makes nothing: a folder that is missing may be a volume
+     * Removes deleted objects, and temporary files last changed before {@code oldestMs}. Makes nothing: a folder that is missing may be a volume
      * that is not mounted, which whoever opens the store can find out before the first write.
      */
     void prepare(long oldestMs) throws IOException {
@@ -61,7 +65,8 @@ final class ObjectFiles {
         isPrepared = true;
         try (DirectoryStream<Path> strays = Files.newDirectoryStream(temp)) {
             for (Path stray : strays) {
-                if (Files.getLastModifiedTime(stray).toMillis() < oldestMs) {
+                if (stray.getFileName().toString().startsWith(DELETED_PREFIX)
+                        || Files.getLastModifiedTime(stray).toMillis() < oldestMs) {
                     Files.deleteIfExists(stray);
                 }
             }
@@ -73,8 +78,8 @@ final class ObjectFiles {
     }
 
     /** Writes the object, replacing an older one. */
-    void replace(Path target, Body body, String nonce) throws IOException {
-        Path written = writeTemp(body, nonce);
+    void replace(Path target, Body body, String nonce, DiskPace.Steps steps) throws IOException {
+        Path written = writeTemp(body, nonce, steps);
         try {
             place(target, () -> Files.move(written, target, StandardCopyOption.ATOMIC_MOVE));
         } finally {
@@ -83,7 +88,7 @@ final class ObjectFiles {
         syncDirectories(List.of(parentOf(target)));
     }
 
-    /** Writes the object unless there is one; says whether it did. */
+    /** Writes the object unless there is one; says whether it did. Not paced, because the S3 WAL writes this way. */
     boolean create(Path target, Body body, String nonce) throws IOException {
         if (Files.isDirectory(target)) {
             throw new FileSystemException(target.toString(), null, "Is a directory");
@@ -91,7 +96,7 @@ final class ObjectFiles {
         if (Files.exists(target)) {
             return false;
         }
-        Path written = writeTemp(body, nonce);
+        Path written = writeTemp(body, nonce, DiskPace.Steps.AT_ONCE);
         try {
             place(target, () -> Files.createLink(target, written));
         } catch (FileAlreadyExistsException e) {
@@ -111,12 +116,12 @@ final class ObjectFiles {
         }
     }
 
-    private Path writeTemp(Body body, String nonce) throws IOException {
+    private Path writeTemp(Body body, String nonce, DiskPace.Steps steps) throws IOException {
         makeTemp();
         Path written = temp.resolve(nonce);
         try (FileChannel channel = FileChannel.open(
                 written, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            writer.append(written, channel, body);
+            writer.append(written, channel, body, steps);
             sign(written, nonce);
             channel.force(true);
         } catch (IOException | RuntimeException e) {
@@ -127,11 +132,11 @@ final class ObjectFiles {
     }
 
     /** Adds {@code body} to the temporary file of {@code nonce}, which is made if need be. */
-    void append(Body body, String nonce) throws IOException {
+    void append(Body body, String nonce, DiskPace.Steps steps) throws IOException {
         makeTemp();
         Path written = temp.resolve(nonce);
         try (FileChannel channel = FileChannel.open(written, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            writer.append(written, channel, body);
+            writer.append(written, channel, body, steps);
         }
     }
 
@@ -190,12 +195,16 @@ final class ObjectFiles {
         syncDirectory(parent);
     }
 
-    /** Removes the file, then those of its directories that are empty. Removing what is not there is no error. */
-    void delete(Path target) throws IOException {
+    /**
+     * Removes the file, then those of its directories that are empty. Removing what is not there is no error.
+     *
+     * @param setAside receives the new path of a large file, whose space the caller must free
+     */
+    void delete(Path target, Consumer<Path> setAside) throws IOException {
         if (Files.isDirectory(target)) {
             return;
         }
-        if (!Files.deleteIfExists(target)) {
+        if (!moveAsideIfLarge(target, setAside) && !Files.deleteIfExists(target)) {
             return;
         }
         for (Path directory = parentOf(target); !directory.equals(root); directory = parentOf(directory)) {
@@ -204,6 +213,30 @@ final class ObjectFiles {
             } catch (DirectoryNotEmptyException | NoSuchFileException e) {
                 return;
             }
+        }
+    }
+
+    private boolean moveAsideIfLarge(Path target, Consumer<Path> setAside) {
+        try {
+            BasicFileAttributes found =
+                    Files.readAttributes(target, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            if (found.size() <= DeletedFiles.STEP_BYTES) {
+                return false;
+            }
+            // No two files of a file system have the same inode number.
+            Path aside = temp.resolve(DELETED_PREFIX + Files.getAttribute(target, "unix:ino") + "~"
+                    + found.lastModifiedTime().toMillis());
+            if (Files.exists(aside)) {
+                return false; // another link to the same file, onto which a move would do nothing
+            }
+            Files.move(target, aside, StandardCopyOption.ATOMIC_MOVE);
+            setAside.accept(aside);
+            return true;
+        } catch (NoSuchFileException e) {
+            return false;
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.debug("Cannot move {} aside; deleting it in place", target, e);
+            return false;
         }
     }
 
