@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -9,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Objects under string keys, strongly consistent: a read, stat or list that begins after a put or delete completed sees
- * it. Safe for use by many threads. Futures fail with a {@link io.freshet.common.FreshetException} whose kind is
+ * it. Safe for use by many threads. Futures fail with a {@link FreshetException} whose kind is
  * UNAVAILABLE (gave up after retries), THROTTLED (503 slow-down), DENIED, INVALID, MISSING (no such object or bucket),
  * INDETERMINATE (a conditional put whose outcome could not be found out) or CORRUPT (short or damaged answer). They may
  * complete on any thread: continuations must not block.
@@ -44,6 +46,25 @@ public interface ObjectStore extends AutoCloseable {
      * until the future completes, also after a cancel.
      */
     CompletableFuture<Void> read(String key, long position, ByteBuffer target);
+
+    /**
+     * Reads the last bytes of an object whose size is not known, and completes with that size. The target's position advances
+     * by the bytes read, which are fewer than it has room for only if the object is shorter. The same rules as for {@link
+     * #read} apply to the target. This takes one request where the store supports suffix ranges, and two otherwise.
+     */
+    default CompletableFuture<Long> readEnd(String key, ByteBuffer target) {
+        return stat(key).thenCompose(stat -> {
+            long sizeBytes = stat.orElseThrow(() -> new FreshetException(
+                            ErrorKind.MISSING, "Object '" + key + "' does not exist in " + describe()))
+                    .sizeBytes();
+            int count = (int) Math.min(sizeBytes, target.remaining());
+            return read(key, sizeBytes - count, target.slice(target.position(), count))
+                    .thenApply(done -> {
+                        target.position(target.position() + count);
+                        return sizeBytes;
+                    });
+        });
+    }
 
     /** Size of the object; empty if there is none. */
     CompletableFuture<Optional<ObjectStat>> stat(String key);

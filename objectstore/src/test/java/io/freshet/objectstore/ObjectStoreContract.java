@@ -153,6 +153,34 @@ abstract class ObjectStoreContract {
     }
 
     @Test
+    void readsIntoAlignedMemory() {
+        byte[] bytes = randomBytes(5_000_000, 2);
+        get(store().put("aligned/a", List.of(ByteBuffer.wrap(bytes))));
+        ByteBuffer memory = ByteBuffer.allocateDirect(bytes.length + 8192).alignedSlice(4096);
+        for (int position : List.of(0, 1, 4095, 4096, 1_234_567)) {
+            for (int length : List.of(300_000, 1 << 20, bytes.length - position)) {
+                ByteBuffer target = memory.slice(position % 4096, length);
+                get(store().read("aligned/a", position, target));
+                assertThat(target.flip()).isEqualTo(ByteBuffer.wrap(bytes, position, length));
+            }
+        }
+        assertFails(store().read("aligned/a", 4_096_000, memory.slice(0, 1 << 20)), ErrorKind.CORRUPT);
+    }
+
+    @Test
+    void readsTheEndOfAnObjectOfUnknownSize() {
+        for (int size : List.of(0, 1, 999, 1000, 1001, 70_000)) {
+            byte[] bytes = randomBytes(size, size);
+            get(store().put("end/" + size, List.of(ByteBuffer.wrap(bytes))));
+            ByteBuffer target = ByteBuffer.allocate(1007).position(7);
+            assertThat(get(store().readEnd("end/" + size, target))).isEqualTo(size);
+            int count = Math.min(size, 1000);
+            assertThat(target.flip().position(7)).isEqualTo(ByteBuffer.wrap(bytes, size - count, count));
+        }
+        assertFails(store().readEnd("end/none", ByteBuffer.allocate(10)), ErrorKind.MISSING);
+    }
+
+    @Test
     void readBeyondTheEndIsCorrupt() {
         get(store().put("short/a", text("12345")));
         assertFails(store().read("short/a", 0, ByteBuffer.allocate(6)), ErrorKind.CORRUPT);

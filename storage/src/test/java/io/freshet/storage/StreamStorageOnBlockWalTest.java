@@ -78,7 +78,7 @@ class StreamStorageOnBlockWalTest {
                 new IndexCache(store, 16 << 20, 64 << 10, meters),
                 new BlockCache(BlockCacheConfig.ofCapacity(32 << 20), store, meters),
                 clock,
-                4);
+                4 << 20);
         StorageConfig config = StorageConfig.defaults()
                 .withUpload(1 << 20, uploadIntervalMs)
                 .withTailCacheBytes(WAL_BYTES)

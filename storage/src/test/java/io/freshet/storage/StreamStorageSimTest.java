@@ -102,7 +102,7 @@ class StreamStorageSimTest {
                             new IndexCache(fixture.store, 1 << 20, 4096, fixture.meters),
                             new BlockCache(BlockCacheConfig.ofCapacity(8 << 20), fixture.store, fixture.meters),
                             fixture.sim,
-                            2);
+                            32 << 10);
         }
 
         private void step(int choice) {

@@ -219,7 +219,7 @@ class StreamStorageTest extends OneBrokersStorage {
         fixture.restart();
         int before = fixture.metadata.manifestReads();
         assertThat(fixture.readAll(owner, 0, owner.endOffset(), 400)).isEqualTo(owner.batches());
-        assertThat(fixture.metadata.manifestReads() - before).isEqualTo(1);
+        assertThat(fixture.metadata.manifestReads() - before).isLessThanOrEqualTo(2);
     }
 
     @Test

@@ -29,6 +29,7 @@ final class PendingFetch implements FetchSource.Listener {
     private final AtomicInteger signals = new AtomicInteger();
     private final AtomicInteger outstandingReads = new AtomicInteger();
     private int signalsSeen;
+    private int bytesBeforePass;
     private boolean isWaiting;
     private Scheduler.@Nullable Cancellable timeLimit;
     private volatile boolean mustAnswer;
@@ -108,7 +109,8 @@ final class PendingFetch implements FetchSource.Listener {
     /** Reads what there is now; whether all of it came at once. Otherwise the last read to complete goes on. */
     private boolean readOn() {
         outstandingReads.set(1);
-        int budgetBytes = limits.maxBytes() - sizeBytes();
+        bytesBeforePass = sizeBytes();
+        int budgetBytes = limits.maxBytes() - bytesBeforePass;
         boolean isFirst = budgetBytes == limits.maxBytes();
         for (PartitionFetch partition : partitions) {
             if (!partition.hasMore()) {
@@ -152,7 +154,9 @@ final class PendingFetch implements FetchSource.Listener {
             beginWaiting();
             return true;
         }
-        return signals.addAndGet(-signalsSeen) > 0;
+        // A read stops at the end of a segment, and no signal announces the segments that follow.
+        boolean isCutShort = sizeBytes() > bytesBeforePass && isAny(PartitionFetch::hasMore);
+        return isCutShort || signals.addAndGet(-signalsSeen) > 0;
     }
 
     /** Clients with a short wait would otherwise take a partition of another broker for empty. */

@@ -37,6 +37,7 @@ public final class ScriptedPartition extends BatchLog implements PartitionQuerie
     public RuntimeException readFailure;
     public boolean holdsReads;
     public int reads;
+    public int maxReadBytes = Integer.MAX_VALUE;
     public long rewriteCount;
     public RuntimeException abortedFailure;
 
@@ -87,7 +88,8 @@ public final class ScriptedPartition extends BatchLog implements PartitionQuerie
             return CompletableFuture.failedFuture(new OffsetOutOfRangeException("no " + offset));
         }
         if (!holdsReads) {
-            return CompletableFuture.completedFuture(readNow(offset, maxBytes, maxOffset, minOneBatch));
+            return CompletableFuture.completedFuture(
+                    readNow(offset, Math.min(maxBytes, maxReadBytes), maxOffset, minOneBatch));
         }
         CompletableFuture<StreamRead> later = new CompletableFuture<>();
         heldReads.add(() -> later.complete(readNow(offset, maxBytes, maxOffset, minOneBatch)));

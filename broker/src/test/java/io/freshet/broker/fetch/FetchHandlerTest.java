@@ -124,6 +124,23 @@ class FetchHandlerTest {
     }
 
     @Test
+    void readsOnThroughShortSegmentsUntilItHasTheMinimum() {
+        ScriptedPartition partition = partitions.open("a");
+        for (int offset = 0; offset < 10; offset++) {
+            partition.add(batch(offset, 1));
+        }
+        partition.advance();
+        int batchBytes = batch(0, 1).sizeInBytes();
+        partition.maxReadBytes = batchBytes;
+
+        FakeRequest request =
+                send(fetch(6 * batchBytes, Map.of(partition.id().topicPartition(), from(partition, 0, 1 << 20))));
+
+        assertRecords(only(request), 6);
+        ((SlicedRecords) only(request).records()).release();
+    }
+
+    @Test
     void answersByTopicNameInOldVersions() {
         ScriptedPartition partition = partitions.open("a");
         partition.add(batch(0, 1)).advance();

@@ -56,6 +56,20 @@ public interface StoreDriver extends AutoCloseable {
      */
     CompletableFuture<Void> read(String key, long position, ByteBuffer target);
 
+    /** Whether the driver implements {@link #readEnd}. */
+    default boolean readsEnds() {
+        return false;
+    }
+
+    /**
+     * As {@link io.freshet.objectstore.ObjectStore#readEnd}, in one request. Fails with INVALID or CORRUPT if the store does not
+     * return the suffix range.
+     */
+    default CompletableFuture<Long> readEnd(String key, ByteBuffer target) {
+        return CompletableFuture.failedFuture(
+                new FreshetException(ErrorKind.INVALID, describe() + " does not support suffix ranges"));
+    }
+
     /** As {@link io.freshet.objectstore.ObjectStore#stat}. */
     CompletableFuture<Optional<ObjectStat>> stat(String key);
 

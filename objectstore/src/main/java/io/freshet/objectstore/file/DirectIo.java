@@ -35,6 +35,12 @@ final class DirectIo {
     /** A whole number of paced steps. */
     private static final int WRITE_BYTES = 4 * DiskPace.STEP_BYTES;
 
+    /** For fewer bytes, a copy costs less than separate reads of the unaligned ends. */
+    private static final int MIN_IN_PLACE_BYTES = 256 << 10;
+
+    /** Limits how long one read occupies a disk that a WAL may share. */
+    private static final int MAX_IN_PLACE_BYTES = 2 << 20;
+
     private final Deque<ByteBuffer> idleBuffers = new ConcurrentLinkedDeque<>();
 
     /** Null until the first large file has shown what its file system takes. */
@@ -103,12 +109,34 @@ final class DirectIo {
         return position + end;
     }
 
-    /** As {@link FileChannel#read(ByteBuffer, long)}, from any position and into any buffer. */
+    /** As {@link FileChannel#read(ByteBuffer, long)}, from any position and into any buffer. The bytes are not copied if
+     * the target's address has the same offset in its page as {@code position}. */
     int read(FileChannel direct, ByteBuffer target, long position) throws IOException {
+        int before = (int) (position % ALIGNMENT_BYTES);
+        boolean isInPlace = target.isDirect()
+                && target.remaining() >= MIN_IN_PLACE_BYTES
+                && target.alignmentOffset(target.position(), ALIGNMENT_BYTES) == before;
+        if (!isInPlace) {
+            return readThroughBuffer(direct, target, position, BUFFER_BYTES);
+        }
+        if (before > 0) {
+            return readThroughBuffer(direct, target, position, ALIGNMENT_BYTES);
+        }
+        int alignedBytes = target.remaining() / ALIGNMENT_BYTES * ALIGNMENT_BYTES;
+        int count = direct.read(target.slice(target.position(), Math.min(alignedBytes, MAX_IN_PLACE_BYTES)), position);
+        if (count <= 0) {
+            return -1;
+        }
+        target.position(target.position() + count);
+        return count;
+    }
+
+    private int readThroughBuffer(FileChannel direct, ByteBuffer target, long position, int maxBytes)
+            throws IOException {
         ByteBuffer buffer = takeBuffer();
         try {
             int before = (int) (position % ALIGNMENT_BYTES);
-            buffer.limit((int) Math.min(BUFFER_BYTES, alignUp((long) before + target.remaining())));
+            buffer.limit((int) Math.min(maxBytes, alignUp((long) before + target.remaining())));
             int count = Math.min(direct.read(buffer, position - before) - before, target.remaining());
             if (count <= 0) {
                 return -1;

@@ -64,6 +64,16 @@ public final class MeteredDriver implements StoreDriver {
     }
 
     @Override
+    public boolean readsEnds() {
+        return driver.readsEnds();
+    }
+
+    @Override
+    public CompletableFuture<Long> readEnd(String key, ByteBuffer target) {
+        return meter.measure("read", target.remaining(), () -> driver.readEnd(key, target));
+    }
+
+    @Override
     public CompletableFuture<Optional<ObjectStat>> stat(String key) {
         return meter.measure("stat", 0, () -> driver.stat(key));
     }

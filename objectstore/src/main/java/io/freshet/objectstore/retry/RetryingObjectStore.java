@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore.retry;
 
+import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.RetryLoop;
@@ -82,6 +83,28 @@ public final class RetryingObjectStore implements ObjectStore {
             }
             return retries.run("read", () -> driver.read(key, position, target.duplicate()))
                     .thenRun(() -> target.position(target.limit()));
+        });
+    }
+
+    @Override
+    public CompletableFuture<Long> readEnd(String key, ByteBuffer target) {
+        if (!driver.readsEnds() || !target.hasRemaining()) {
+            return ObjectStore.super.readEnd(key, target);
+        }
+        return checked(() -> {
+            StoreArguments.requireKey(key);
+            return retries.run("read", () -> driver.readEnd(key, target.duplicate()))
+                    .thenApply(sizeBytes -> {
+                        target.position(target.position() + (int) Math.min(sizeBytes, target.remaining()));
+                        return sizeBytes;
+                    })
+                    .exceptionallyCompose(error -> {
+                        ErrorKind kind = FreshetException.of(error).kind();
+                        // S3 has no suffix range of an empty object, and other stores may have none at all.
+                        return kind == ErrorKind.INVALID || kind == ErrorKind.CORRUPT
+                                ? ObjectStore.super.readEnd(key, target)
+                                : CompletableFuture.failedFuture(error);
+                    });
         });
     }
 

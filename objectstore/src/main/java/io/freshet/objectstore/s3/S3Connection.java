@@ -7,7 +7,10 @@ import io.freshet.common.runtime.Threads;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -45,6 +48,16 @@ final class S3Connection implements AutoCloseable {
 
     S3AsyncClient client() {
         return client;
+    }
+
+    /** Builds and signs a request on this connection's threads, so that a fetch of many partitions does not stall its event loop. */
+    <T> CompletableFuture<T> send(Function<S3AsyncClient, CompletableFuture<T>> request) {
+        try {
+            return CompletableFuture.supplyAsync(() -> request.apply(client), eventLoops)
+                    .thenCompose(response -> response);
+        } catch (RejectedExecutionException closed) {
+            return request.apply(client);
+        }
     }
 
     /** {@code ownedCredentials} are closed with it; closing them twice does no harm. */

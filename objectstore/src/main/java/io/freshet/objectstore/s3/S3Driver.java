@@ -195,17 +195,40 @@ public final class S3Driver implements StoreDriver {
         RangeReader reader = new RangeReader(settings.describe() + ": read of '" + key + "' " + range, target);
         int sizeBytes = target.remaining();
         return readConnection
-                .client()
-                .getObject(
+                .send(reads -> reads.getObject(
                         r -> r.bucket(settings.bucket())
                                 .key(fullKey(key))
                                 .range(range)
                                 .overrideConfiguration(timeoutFor(sizeBytes)),
-                        reader)
+                        reader))
                 .handle((done, error) -> {
                     reader.close();
                     failIf(error, "read", key);
                     return null;
+                });
+    }
+
+    @Override
+    public boolean readsEnds() {
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<Long> readEnd(String key, ByteBuffer target) {
+        int sizeBytes = target.remaining();
+        String range = "bytes=-" + sizeBytes;
+        SuffixReader reader = new SuffixReader(settings.describe() + ": read of '" + key + "' " + range, target);
+        return readConnection
+                .send(reads -> reads.getObject(
+                        r -> r.bucket(settings.bucket())
+                                .key(fullKey(key))
+                                .range(range)
+                                .overrideConfiguration(timeoutFor(sizeBytes)),
+                        reader))
+                .handle((objectBytes, error) -> {
+                    reader.close();
+                    failIf(error, "read", key);
+                    return objectBytes;
                 });
     }
 

@@ -39,8 +39,8 @@ final class StorageWiring {
     private static final Logger LOG = LoggerFactory.getLogger(StorageWiring.class);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
     private static final long INDEX_CACHE_BYTES = 64L << 20;
-    private static final int INDEX_TAIL_HINT_BYTES = 64 << 10;
-    private static final int READ_AHEAD_BLOCKS = 16;
+    private static final int INDEX_TAIL_HINT_BYTES = 128 << 10;
+    private static final long READ_AHEAD_BYTES = 64L << 20;
     private static final int DISK_TIER_READERS = 2;
     private static final int DISK_TIER_QUEUE = 1024;
     private static final long DISK_TIER_QUEUED_BYTES = 64L << 20;
@@ -127,7 +127,7 @@ final class StorageWiring {
                         new IndexCache(store, INDEX_CACHE_BYTES, INDEX_TAIL_HINT_BYTES, runtime.meters()),
                         blocks,
                         runtime.clock(),
-                        READ_AHEAD_BLOCKS,
+                        READ_AHEAD_BYTES,
                         pace));
         ExecutorService uploads = Threads.pool("freshet-upload", UPLOAD_THREADS, UPLOAD_QUEUE);
         opened.add("upload threads", () -> Threads.stop(uploads, Duration.ofSeconds(10)));

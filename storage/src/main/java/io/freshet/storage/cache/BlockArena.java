@@ -182,7 +182,9 @@ final class BlockArena {
         private int nextFit;
 
         Slab(int sizeBytes) {
-            memory = ByteBuffer.allocateDirect(sizeBytes);
+            memory = ByteBuffer.allocateDirect(sizeBytes + PAGE_BYTES)
+                    .alignedSlice(PAGE_BYTES)
+                    .slice(0, sizeBytes);
             references = new int[sizeBytes / PAGE_BYTES];
             free = references.length;
         }

@@ -9,11 +9,10 @@ import io.freshet.storage.format.ObjectIndex;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +29,7 @@ public final class BlockCache implements AutoCloseable {
     private final BlockArena arena;
     private final CachedBlocks blocks;
     private final BlockLoader loader;
+    private final BlockRuns runs;
     private final ConcurrentHashMap<BlockKey, Flight> flights = new ConcurrentHashMap<>();
     private final Counter hits;
     private final Counter misses;
@@ -57,6 +57,7 @@ public final class BlockCache implements AutoCloseable {
         arena = new BlockArena(config.capacityBytes(), growth, this::memoryHasCome);
         blocks = new CachedBlocks(config, source, registry);
         loader = new BlockLoader(config, arena, blocks, source, new Landing());
+        runs = new BlockRuns(() -> Math.min(config.maxLoadBytes(), arena.maxExtentBytes()), this::claim);
         hits = registry.counter("freshet.blockcache.hits", "tier", "memory");
         misses = registry.counter("freshet.blockcache.misses");
         Gauge.builder("freshet.blockcache.bytes", arena, BlockArena::usedBytes).register(registry);
@@ -80,6 +81,11 @@ public final class BlockCache implements AutoCloseable {
         return arena.reservedBytes();
     }
 
+    /** The average memory that the cache charges for a block, which includes the whole pages that it touches. */
+    public static long weightBytes(BlockEntry block) {
+        return (long) block.sizeBytes() + BlockArena.PAGE_BYTES;
+    }
+
     public BlockCacheConfig config() {
         return config;
     }
@@ -89,6 +95,12 @@ public final class BlockCache implements AutoCloseable {
      * come with it as far as memory allows. Fails with MISSING, UNAVAILABLE, THROTTLED, or with CORRUPT after two tries.
      */
     public CompletableFuture<CachedBlock> acquire(ObjectIndex index, int block, int endBlock) {
+        return acquire(index, block, endBlock, entry -> false);
+    }
+
+    /** The same, and a load also includes the surrounding blocks that other readers are about to need. */
+    public CompletableFuture<CachedBlock> acquire(
+            ObjectIndex index, int block, int endBlock, Predicate<BlockEntry> isNeededSoon) {
         BlockKey key = key(index, block);
         boolean isFirstTry = true;
         while (true) {
@@ -107,7 +119,7 @@ public final class BlockCache implements AutoCloseable {
             if (other != null) {
                 waiter = other.join(false);
             } else if (!landIfPresent(mine)) {
-                loader.load(run(index, block, endBlock, mine), true);
+                loader.load(runs.around(index, block, endBlock, mine, isNeededSoon), true);
             }
             if (waiter != null) {
                 misses.increment();
@@ -133,6 +145,11 @@ public final class BlockCache implements AutoCloseable {
      * Returns the number after the last block that is in memory or on its way.
      */
     public int prefetch(ObjectIndex index, int fromBlock, int endBlock) {
+        return prefetch(index, fromBlock, endBlock, entry -> false);
+    }
+
+    /** The same, and a load also includes the surrounding blocks that other readers are about to need. */
+    public int prefetch(ObjectIndex index, int fromBlock, int endBlock, Predicate<BlockEntry> isNeededSoon) {
         int next = fromBlock;
         while (next < endBlock && !isClosed) {
             BlockKey key = key(index, next);
@@ -148,13 +165,13 @@ public final class BlockCache implements AutoCloseable {
                 next++;
                 continue;
             }
-            BlockLoad load = run(index, next, endBlock, mine);
+            BlockLoad load = runs.around(index, next, endBlock, mine, isNeededSoon);
             if (!loader.load(load, false)) {
                 return next;
             }
-            next += load.size();
+            next = load.firstBlock() + load.size();
         }
-        return next;
+        return Math.min(next, Math.max(fromBlock, endBlock));
     }
 
     /** Whether a read of the block would find it in memory. */
@@ -179,27 +196,14 @@ public final class BlockCache implements AutoCloseable {
         return true;
     }
 
-    /** The block of {@code first} and the missing ones right behind it, up to the greatest load. */
-    private BlockLoad run(ObjectIndex index, int block, int endBlock, Flight first) {
-        List<Flight> run = new ArrayList<>();
-        run.add(first);
-        long sizeBytes = index.blocks().get(block).sizeBytes();
-        for (int next = block + 1; next < endBlock; next++) {
-            BlockEntry entry = index.blocks().get(next);
-            sizeBytes += entry.sizeBytes();
-            if (sizeBytes > Math.min(config.maxLoadBytes(), arena.maxExtentBytes())) {
-                break;
-            }
-            Flight flight = new Flight(key(index, next));
-            if (!source.isSame(first.key, flight.key)
-                    || blocks.contains(flight.key)
-                    || flights.putIfAbsent(flight.key, flight) != null
-                    || landIfPresent(flight)) {
-                break;
-            }
-            run.add(flight);
-        }
-        return new BlockLoad(index, block, run);
+    /** Registers the load of a block that can share a request with {@code first}; null if the block needs none or another source. */
+    private @Nullable Flight claim(Flight first, ObjectIndex index, int block) {
+        Flight flight = new Flight(key(index, block));
+        boolean isClaimed = source.isSame(first.key, flight.key)
+                && !blocks.contains(flight.key)
+                && flights.putIfAbsent(flight.key, flight) == null
+                && !landIfPresent(flight);
+        return isClaimed ? flight : null;
     }
 
     /** Ends flights; a block is in memory before its flight is forgotten, so that nobody requests it again. */

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * memory are guarded by this object's lock, never held over I/O or callbacks.
  */
 final class BlockLoader {
+    private static final int MIN_ALIGNED_BYTES = 256 << 10;
+
     private final BlockCacheConfig config;
     private final BlockArena arena;
     private final CachedBlocks blocks;
@@ -35,10 +37,10 @@ final class BlockLoader {
         this.events = events;
     }
 
-    /** Whether read-ahead may request {@code bytes} more: half of the in-flight budget is kept for demand. */
+    /** Whether read-ahead may request {@code bytes} more: a quarter of the in-flight budget is reserved for demand. */
     synchronized boolean hasReadAheadBudget(int bytes) {
         return waiting.isEmpty()
-                && (inFlightBytes == 0 || inFlightBytes + bytes <= config.inFlightBytes() / 2)
+                && (inFlightBytes == 0 || inFlightBytes + bytes <= config.inFlightBytes() * 3 / 4)
                 && readAheadInFlightBytes + bytes <= config.readAheadBytes();
     }
 
@@ -117,19 +119,28 @@ final class BlockLoader {
             readAheadInFlightBytes += isDemand ? 0 : bytes;
         }
         if (bytes > arena.maxExtentBytes()) {
-            return new Memory(null, ByteBuffer.allocate(bytes), this::pump);
+            return new Memory(null, 0, ByteBuffer.allocate(bytes), this::pump);
         }
-        BlockArena.Extent extent = arena.tryAllocate(bytes);
+        int padding = padding(load);
+        BlockArena.Extent extent = arena.tryAllocate(padding + bytes);
         // Room in one piece for several blocks is not worth emptying the cache: the first one alone will find room.
         int tries = isDemand && load.size() == 1 ? Integer.MAX_VALUE : 2;
         while (extent == null && !arena.isGrowing() && tries-- > 0 && blocks.evict(bytes, isDemand)) {
-            extent = arena.tryAllocate(bytes);
+            extent = arena.tryAllocate(padding + bytes);
         }
         if (extent == null) {
             giveBack(bytes, !isDemand);
             return null;
         }
-        return new Memory(extent, extent.view(), this::pump);
+        return new Memory(extent, padding, extent.view().slice(padding, bytes), this::pump);
+    }
+
+    /** A large load has the same offset in its first page as in the object, so that a file store can read it without a copy. */
+    private int padding(BlockLoad load) {
+        int padding = (int) (load.position() % BlockArena.PAGE_BYTES);
+        return load.sizeBytes() >= MIN_ALIGNED_BYTES && (long) padding + load.sizeBytes() <= arena.maxExtentBytes()
+                ? padding
+                : 0;
     }
 
     private synchronized void giveBack(int bytes, boolean isReadAhead) {
@@ -247,7 +258,7 @@ final class BlockLoader {
     }
 
     /** Where one request's bytes go. */
-    private record Memory(BlockArena.@Nullable Extent extent, ByteBuffer whole, Runnable onReaderRelease) {
+    private record Memory(BlockArena.@Nullable Extent extent, int padding, ByteBuffer whole, Runnable onReaderRelease) {
         boolean isPooled() {
             return extent != null;
         }
@@ -263,7 +274,7 @@ final class BlockLoader {
         CachedBlock block(int position, int lengthBytes) {
             return extent == null
                     ? new CachedBlock(whole.slice(position, lengthBytes), lengthBytes, () -> {}, onReaderRelease)
-                    : extent.block(position, lengthBytes, onReaderRelease);
+                    : extent.block(padding + position, lengthBytes, onReaderRelease);
         }
 
         void release() {

@@ -19,16 +19,20 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parsed indexes of objects on the heap, bounded by their approximate bytes. One opening at a time per object: one ranged
- * read of its tail (a second one only if the tail is longer than the hint), after a request for its size if nobody knows it.
- * Safe for use by many threads; no call blocks.
+ * Parsed indexes of objects on the heap, bounded by their approximate size. An object is opened by one ranged read of its end, which
+ * concurrent callers share; a second read follows only if the index is longer than expected. Safe for use by many threads; no call blocks.
  */
 public final class IndexCache {
+    private static final int MAX_LEARNED_BYTES = 1 << 20;
+
     private final ObjectStore store;
     private final int tailHintBytes;
     private final LongFunction<OptionalLong> sizes;
     private final AsyncCache<Long, ObjectIndex> indexes;
     private final Counter opens;
+
+    /** Covers the latest tail that needed a second request, because the objects of a cluster have similar numbers of segments. */
+    private volatile int longTailBytes;
 
     /**
      * @param maxHeapBytes bound on the parsed indexes kept
@@ -69,7 +73,7 @@ public final class IndexCache {
         }
         opens.increment();
         // The entry of a failed opening is removed by the cache.
-        tryTwice(objectId).whenComplete((index, error) -> {
+        tryTwice(objectId, Math.max(tailHintBytes, longTailBytes)).whenComplete((index, error) -> {
             if (error == null) {
                 opened.complete(index);
             } else {
@@ -89,40 +93,49 @@ public final class IndexCache {
         indexes.synchronous().invalidate(objectId);
     }
 
-    private CompletableFuture<ObjectIndex> tryTwice(long objectId) {
+    private CompletableFuture<ObjectIndex> tryTwice(long objectId, int hintBytes) {
         OptionalLong known = sizes.apply(objectId);
-        CompletableFuture<ObjectIndex> first = known.isPresent()
-                ? readTail(objectId, ObjectKeys.dataKey(objectId), known.getAsLong())
-                : read(objectId);
+        CompletableFuture<ObjectIndex> first =
+                known.isPresent() ? read(objectId, hintBytes, known.getAsLong()) : read(objectId, hintBytes);
         return first.exceptionallyCompose(error -> {
             FreshetException failure = FreshetException.of(error);
-            return failure.kind() == ErrorKind.CORRUPT ? read(objectId) : CompletableFuture.failedFuture(failure);
+            return failure.kind() == ErrorKind.CORRUPT
+                    ? read(objectId, hintBytes)
+                    : CompletableFuture.failedFuture(failure);
         });
     }
 
-    private CompletableFuture<ObjectIndex> read(long objectId) {
+    private CompletableFuture<ObjectIndex> read(long objectId, int hintBytes) {
         String key = ObjectKeys.dataKey(objectId);
-        return store.stat(key).thenCompose(stat -> {
-            long sizeBytes = stat.orElseThrow(() -> new FreshetException(
-                            ErrorKind.MISSING,
-                            "Object " + objectId + " (" + key + ") does not exist in " + store.describe()
-                                    + "; reload the manifest that refers to it"))
-                    .sizeBytes();
-            return readTail(objectId, key, sizeBytes);
-        });
+        ByteBuffer end = ByteBuffer.allocate(hintBytes);
+        return store.readEnd(key, end)
+                .exceptionally(error -> {
+                    FreshetException failure = FreshetException.of(error);
+                    throw failure.kind() != ErrorKind.MISSING
+                            ? failure
+                            : new FreshetException(
+                                    ErrorKind.MISSING,
+                                    "Object " + objectId + " (" + key + ") does not exist in " + store.describe()
+                                            + "; reload the manifest that refers to it",
+                                    failure);
+                })
+                .thenCompose(sizeBytes -> decode(objectId, sizeBytes, end.flip()));
     }
 
-    private CompletableFuture<ObjectIndex> readTail(long objectId, String key, long sizeBytes) {
-        ByteBuffer hint = ByteBuffer.allocate((int) Math.min(sizeBytes, tailHintBytes));
-        return store.read(key, sizeBytes - hint.capacity(), hint).thenCompose(done -> {
-            ByteBuffer tail = hint.flip();
-            ObjectFooter footer = ObjectFooter.decode(objectId, sizeBytes, tail);
-            if (footer.tailBytes() <= tail.remaining()) {
-                return CompletableFuture.completedFuture(ObjectIndex.decode(footer, tail));
-            }
-            ByteBuffer whole = ByteBuffer.allocate(Math.toIntExact(footer.tailBytes()));
-            return store.read(key, footer.trailersPosition(), whole)
-                    .thenApply(again -> ObjectIndex.decode(objectId, sizeBytes, whole.flip()));
-        });
+    private CompletableFuture<ObjectIndex> read(long objectId, int hintBytes, long sizeBytes) {
+        ByteBuffer end = ByteBuffer.allocate((int) Math.min(sizeBytes, hintBytes));
+        return store.read(ObjectKeys.dataKey(objectId), sizeBytes - end.capacity(), end)
+                .thenCompose(done -> decode(objectId, sizeBytes, end.flip()));
+    }
+
+    private CompletableFuture<ObjectIndex> decode(long objectId, long sizeBytes, ByteBuffer end) {
+        ObjectFooter footer = ObjectFooter.decode(objectId, sizeBytes, end);
+        if (footer.tailBytes() <= end.remaining()) {
+            return CompletableFuture.completedFuture(ObjectIndex.decode(footer, end));
+        }
+        ByteBuffer whole = ByteBuffer.allocate(Math.toIntExact(footer.tailBytes()));
+        longTailBytes = (int) Math.min(MAX_LEARNED_BYTES, footer.tailBytes() * 5 / 4);
+        return store.read(ObjectKeys.dataKey(objectId), footer.trailersPosition(), whole)
+                .thenApply(again -> ObjectIndex.decode(objectId, sizeBytes, whole.flip()));
     }
 }

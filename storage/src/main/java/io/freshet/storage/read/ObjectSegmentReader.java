@@ -38,30 +38,41 @@ public final class ObjectSegmentReader implements SegmentReader {
     private final @Nullable CatchUpPace pace;
 
     /** Reads as fast as it can; see the other constructor. */
-    public ObjectSegmentReader(IndexCache indexes, BlockCache ownedBlocks, Clock clock, int maxReadAheadBlocks) {
-        this(indexes, ownedBlocks, clock, maxReadAheadBlocks, null);
+    public ObjectSegmentReader(IndexCache indexes, BlockCache ownedBlocks, Clock clock, long maxReadAheadBytes) {
+        this(indexes, ownedBlocks, clock, maxReadAheadBytes, null);
     }
 
     /**
      * @param ownedBlocks closed with this reader
-     * @param maxReadAheadBlocks how many blocks a sequential reader is ahead at most; 0 turns read-ahead off
+     * @param maxReadAheadBytes the maximum window of a sequential reader; 0 disables read-ahead
      * @param pace what holds reads up in favour of the tail; null if nothing does
      */
     public ObjectSegmentReader(
             IndexCache indexes,
             BlockCache ownedBlocks,
             Clock clock,
-            int maxReadAheadBlocks,
+            long maxReadAheadBytes,
             @Nullable CatchUpPace pace) {
         this.pace = pace;
         this.indexes = indexes;
         this.blocks = ownedBlocks;
-        this.readAhead = new ReadAhead(ownedBlocks, clock, maxReadAheadBlocks);
+        this.readAhead = new ReadAhead(ownedBlocks, indexes, clock, maxReadAheadBytes);
     }
 
     @Override
     public CompletableFuture<StreamRead> read(
             StreamSegment segment, long offset, int maxBytes, long endOffset, boolean minOneBatch) {
+        return read(segment, List.of(), offset, maxBytes, endOffset, minOneBatch);
+    }
+
+    @Override
+    public CompletableFuture<StreamRead> read(
+            StreamSegment segment,
+            List<StreamSegment> following,
+            long offset,
+            int maxBytes,
+            long endOffset,
+            boolean minOneBatch) {
         if (offset < segment.startOffset() || offset >= segment.endOffset()) {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.INVALID, "Offset " + offset + " is not in " + segment + "; look up the segment again"));
@@ -70,7 +81,7 @@ public final class ObjectSegmentReader implements SegmentReader {
         if (offset >= limit || (maxBytes <= 0 && !minOneBatch)) {
             return CompletableFuture.completedFuture(StreamRead.EMPTY);
         }
-        ReadRequest request = new ReadRequest(segment.streamId(), offset, maxBytes, limit, minOneBatch);
+        ReadRequest request = new ReadRequest(segment.streamId(), offset, maxBytes, limit, minOneBatch, following);
         CatchUpPace pace = this.pace;
         if (pace == null) {
             return read(segment, request);

@@ -2,105 +2,151 @@
 package io.freshet.storage.read;
 
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.stream.StreamSegment;
 import io.freshet.storage.cache.BlockCache;
+import io.freshet.storage.cache.IndexCache;
+import io.freshet.storage.format.BlockEntry;
 import io.freshet.storage.format.ObjectIndex;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import io.freshet.storage.format.SegmentTrailer;
+import io.freshet.storage.read.SequentialReaders.Sequence;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognises sequential readers: one that goes on where a read of the same stream ended. Its window of blocks read ahead
- * doubles with each read up to a limit, and shrinks to its share when many are active, down to nothing: all windows together
- * stay within a quarter of what the cache keeps for recent loads, so that no block is dropped before its reader comes. Safe for use by many threads; the map
- * of readers is guarded by this object's lock.
+ * Requests blocks before sequential readers need them, across the boundaries of objects. A reader's window doubles with each read,
+ * up to its share: all windows together stay within a quarter of the recently loaded blocks that the cache retains, so that no block is
+ * evicted before its reader arrives. Safe for use by many threads.
  */
 final class ReadAhead {
-    private static final int MAX_READERS = 4096;
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** Each further segment costs a request for its index, however small it is. */
+    private static final int MAX_SEGMENTS = 16;
+
+    /** A larger block is worth a request of its own. */
+    private static final int MAX_SHARED_BLOCK_BYTES = 512 << 10;
 
     private final BlockCache cache;
-    private final Clock clock;
-    private final int maxBlocks;
-    private final LinkedHashMap<Expected, Sequence> readers = new LinkedHashMap<>();
-
-    ReadAhead(BlockCache cache, Clock clock, int maxBlocks) {
-        this.cache = cache;
-        this.clock = clock;
-        this.maxBlocks = maxBlocks;
-    }
-
-    /** Where a reader will go on if it is sequential. */
-    private record Expected(long streamId, long nextOffset) {}
-
-    /**
-     * What is known of one sequential reader; handed from one read to the next.
-     *
-     * @param windowBlocks how far ahead it may go
-     * @param objectId the object it was in
-     * @param block the block it was in
-     * @param position where in that block the next batch begins
-     * @param aheadEnd number after the last block already requested for it
-     */
-    record Sequence(int windowBlocks, long objectId, int block, int position, int aheadEnd, long atNanos) {}
-
-    /** The reader whose former read ended at {@code offset}; null for one that has just jumped there. */
-    synchronized @Nullable Sequence resume(long streamId, long offset) {
-        return readers.remove(new Expected(streamId, offset));
-    }
-
-    /**
-     * A read has taken what it wanted up to {@code nextOffset}, at {@code position} of {@code block}; requests what a
-     * sequential reader will want next.
-     */
-    void advance(@Nullable Sequence former, ObjectIndex index, Cursor at, int endBlock) {
-        int window = former == null ? 0 : Math.min(Math.max(2, former.windowBlocks() * 2), share(index, at.block()));
-        int aheadEnd = at.block() + 1;
-        if (former != null && former.objectId() == index.objectId()) {
-            aheadEnd = Math.max(aheadEnd, former.aheadEnd());
-        }
-        int wanted = Math.min(endBlock, at.block() + 1 + window);
-        // Ask again only when half of the window is used up: few large requests instead of many small ones.
-        if (window > 0 && (aheadEnd - at.block() - 1) * 2 <= window && aheadEnd < wanted) {
-            aheadEnd = cache.prefetch(index, aheadEnd, wanted);
-        }
-        Sequence next = new Sequence(window, index.objectId(), at.block(), at.position(), aheadEnd, clock.nanoTime());
-        remember(new Expected(at.streamId(), at.nextOffset()), next);
-    }
-
-    /** How many blocks like {@code block} one reader's load should bring at most, so that all readers find memory. */
-    long fairBlocks(ObjectIndex index, int block) {
-        return Math.max(1, fairShare(index, block));
-    }
+    private final IndexCache indexes;
+    private final SequentialReaders readers;
+    private final long maxWindowBytes;
 
     /** Where a read ended. */
-    record Cursor(long streamId, long nextOffset, int block, int position) {}
+    record Cursor(long nextOffset, int block, int position) {}
 
-    private int share(ObjectIndex index, int block) {
-        return (int) Math.min(maxBlocks, fairShare(index, block));
+    ReadAhead(BlockCache cache, IndexCache indexes, Clock clock, long maxWindowBytes) {
+        this.cache = cache;
+        this.indexes = indexes;
+        this.readers = new SequentialReaders(clock);
+        this.maxWindowBytes = maxWindowBytes;
     }
 
-    private long fairShare(ObjectIndex index, int block) {
-        int active;
-        synchronized (this) {
-            active = readers.size() + 1;
+    /** The reader whose previous read ended at {@code offset}; null for one that has jumped there. */
+    @Nullable
+    Sequence resume(long streamId, long offset) {
+        return readers.at(streamId, offset);
+    }
+
+    /** The bytes that one reader may have in the cache before it reads them. */
+    long shareBytes() {
+        return cache.config().readAheadBytes() / 4 / Math.max(1, readers.count());
+    }
+
+    /**
+     * Whether a small block should be added to a request for its neighbor. The limit is twice a window, so that the first of many
+     * partitions to reach a bundle also loads it for those that follow.
+     */
+    boolean isNeededSoon(BlockEntry block) {
+        return maxWindowBytes > 0
+                && block.sizeBytes() <= MAX_SHARED_BLOCK_BYTES
+                && readers.reachesWithin(block, Math.min(maxWindowBytes, 2 * shareBytes()));
+    }
+
+    /** Called after a read of {@code readBytes} from {@code segment}. Requests what a sequential reader needs next. */
+    void advance(
+            @Nullable Sequence previous,
+            ReadRequest request,
+            ObjectIndex index,
+            SegmentTrailer segment,
+            Cursor at,
+            int readBytes) {
+        long windowBytes = 0;
+        long aheadBytes = 0;
+        if (previous != null) {
+            long doubled = 2 * Math.max(previous.windowBytes(), readBytes);
+            windowBytes = Math.min(doubled, Math.min(maxWindowBytes, shareBytes()));
+            aheadBytes = Math.max(0, previous.aheadBytes() - readBytes);
         }
-        int last = Math.min(block, index.blocks().size() - 1);
-        long blockBytes = Math.max(1, index.blocks().get(last).sizeBytes());
-        return cache.config().readAheadBytes() / 4 / active / blockBytes;
+        // The window is refilled in large steps, because each request has a price.
+        long stepBytes = Math.min(windowBytes / 2, cache.config().maxLoadBytes());
+        if (windowBytes > 0 && aheadBytes <= windowBytes - stepBytes) {
+            aheadBytes = new Refill(windowBytes, stepBytes, request.following()).from(index, segment, at.block());
+        }
+        readers.moved(
+                request.streamId(),
+                request.offset(),
+                at.nextOffset(),
+                new Sequence(index.objectId(), at.block(), at.position(), windowBytes, aheadBytes));
     }
 
-    private synchronized void remember(Expected key, Sequence sequence) {
-        readers.remove(key);
-        readers.put(key, sequence);
-        var oldest = readers.entrySet().iterator();
-        while (oldest.hasNext()) {
-            Map.Entry<Expected, Sequence> entry = oldest.next();
-            boolean isIdle = sequence.atNanos() - entry.getValue().atNanos() > IDLE_NANOS;
-            if (!isIdle && readers.size() <= MAX_READERS) {
-                return;
+    /** One pass over a reader's window. It skips the blocks that are cached or in flight. */
+    private final class Refill {
+        private final long windowBytes;
+        private final long stepBytes;
+        private final List<StreamSegment> following;
+        private long coveredBytes;
+
+        Refill(long windowBytes, long stepBytes, List<StreamSegment> following) {
+            this.stepBytes = stepBytes;
+            this.windowBytes = windowBytes;
+            this.following = following.subList(0, Math.min(following.size(), MAX_SEGMENTS));
+        }
+
+        /** Returns how many bytes ahead of the reader have been requested. */
+        long from(ObjectIndex index, SegmentTrailer segment, int block) {
+            boolean continues = request(index, segment, block);
+            // Indexes are opened a window earlier than their blocks.
+            long distanceBytes = bytesFrom(index, segment, block);
+            for (StreamSegment next : following) {
+                if (distanceBytes > 2 * windowBytes) {
+                    break;
+                }
+                distanceBytes += next.sizeBytes();
+                CompletableFuture<ObjectIndex> opened = indexes.open(next.objectId());
+                continues = continues && opened.isDone() && !opened.isCompletedExceptionally() && request(opened, next);
             }
-            oldest.remove();
+            return coveredBytes;
         }
+
+        private boolean request(CompletableFuture<ObjectIndex> opened, StreamSegment segment) {
+            ObjectIndex index = opened.join();
+            return index.segment(segment.streamId(), segment.startOffset())
+                    .map(trailer -> request(index, trailer, index.blockAt(trailer, segment.startOffset())))
+                    .orElse(false);
+        }
+
+        /** Returns whether the rest of the segment has been requested. */
+        private boolean request(ObjectIndex index, SegmentTrailer segment, int fromBlock) {
+            int end = fromBlock;
+            long roomBytes = windowBytes - coveredBytes;
+            while (end < segment.endBlock() && index.blocks().get(end).sizeBytes() <= roomBytes) {
+                roomBytes -= index.blocks().get(end++).sizeBytes();
+            }
+            if (end < segment.endBlock()) {
+                // Ending on a whole step avoids a small request for the remainder.
+                long stepBlocks =
+                        Math.max(1, stepBytes / index.blocks().get(end).sizeBytes());
+                end = (int) Math.max(fromBlock, end - (end - segment.firstBlock()) % stepBlocks);
+            }
+            int requested = cache.prefetch(index, fromBlock, end, ReadAhead.this::isNeededSoon);
+            coveredBytes += bytesFrom(index, segment, fromBlock) - bytesFrom(index, segment, requested);
+            return requested >= segment.endBlock();
+        }
+    }
+
+    private static long bytesFrom(ObjectIndex index, SegmentTrailer segment, int block) {
+        return block >= segment.endBlock()
+                ? 0
+                : index.blocks().get(segment.endBlock() - 1).endPosition()
+                        - index.blocks().get(block).position();
     }
 }

@@ -12,7 +12,7 @@ import io.freshet.storage.format.BlockEntry;
 import io.freshet.storage.format.ObjectFormat;
 import io.freshet.storage.format.ObjectIndex;
 import io.freshet.storage.format.SegmentTrailer;
-import io.freshet.storage.read.ReadAhead.Sequence;
+import io.freshet.storage.read.SequentialReaders.Sequence;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,7 @@ final class SegmentRead {
 
     CompletableFuture<StreamRead> start() {
         if (block < segment.endBlock()) {
-            takeWhatIsThere(cache.acquire(index, block, wantedEnd()));
+            takeWhatIsThere(cache.acquire(index, block, wantedEnd(), readAhead::isNeededSoon));
         } else {
             finish();
         }
@@ -126,14 +126,20 @@ final class SegmentRead {
             return null;
         }
         if (slices.isEmpty()) {
-            return cache.acquire(index, block, wantedEnd());
+            return cache.acquire(index, block, wantedEnd(), readAhead::isNeededSoon);
         }
         CompletableFuture<CachedBlock> near = cache.acquireIfNear(index, block);
-        if (near == null) {
+        if (near == null && isWorthLoading()) {
             cache.prefetch(index, block, wantedEnd());
             near = cache.acquireIfNear(index, block);
         }
         return near;
+    }
+
+    /** If the cache cannot retain the rest of a block for the next read, this read must take most of it. */
+    private boolean isWorthLoading() {
+        int blockBytes = index.blocks().get(block).sizeBytes();
+        return blockBytes <= readAhead.shareBytes() || request.maxBytes() - takenBytes >= blockBytes * 3L / 4;
     }
 
     /** Slices the batches that are wanted, in one piece, and moves on. */
@@ -180,7 +186,7 @@ final class SegmentRead {
         long skipped = Math.max(0, nextOffset - entry.baseOffset());
         long likelyBytes = (long) (entry.dataBytes() * ((double) (range - skipped) / range)) + takenBytes;
         int end = block + 1;
-        long fairEnd = block + readAhead.fairBlocks(index, block);
+        long fairEnd = block + readAhead.shareBytes() / entry.sizeBytes();
         while (end < segment.endBlock()
                 && end < fairEnd
                 && likelyBytes < request.maxBytes()
@@ -197,10 +203,7 @@ final class SegmentRead {
         if (!slices.isEmpty()) {
             read = new StreamRead(List.copyOf(slices), firstOffset, nextOffset);
             readAhead.advance(
-                    sequence,
-                    index,
-                    new ReadAhead.Cursor(request.streamId(), nextOffset, block, position),
-                    segment.endBlock());
+                    sequence, request, index, segment, new ReadAhead.Cursor(nextOffset, block, position), takenBytes);
         }
         if (!result.complete(read)) {
             read.release();

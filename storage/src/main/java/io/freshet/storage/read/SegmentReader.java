@@ -22,6 +22,17 @@ public interface SegmentReader extends AutoCloseable {
     CompletableFuture<StreamRead> read(
             StreamSegment segment, long offset, int maxBytes, long endOffset, boolean minOneBatch);
 
+    /** The same, with a hint for read-ahead: {@code following} are the stream's next segments, in order. */
+    default CompletableFuture<StreamRead> read(
+            StreamSegment segment,
+            List<StreamSegment> following,
+            long offset,
+            int maxBytes,
+            long endOffset,
+            boolean minOneBatch) {
+        return read(segment, offset, maxBytes, endOffset, minOneBatch);
+    }
+
     /** Base offset of the first batch at or after {@code fromOffset} whose greatest timestamp is at least {@code timestampMs}. */
     CompletableFuture<Optional<Long>> batchAtOrAfterTimestamp(StreamSegment segment, long fromOffset, long timestampMs);
 

@@ -17,6 +17,10 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class SegmentWindow {
     private static final int WINDOW_SEGMENTS = 64;
+
+    /** The rest of the window is for read-ahead. */
+    private static final int RELOAD_AT = 48;
+
     private static final int PAGE_SEGMENTS = 1000;
     private static final int MAX_USES = 256;
 
@@ -35,9 +39,11 @@ final class SegmentWindow {
 
     /** The segment that holds {@code offset}, or the first after it. */
     Optional<StreamSegment> atOrAfter(long offset) {
-        Optional<StreamSegment> known = holding(window, offset);
-        if (known.isPresent() && uses.incrementAndGet() <= MAX_USES) {
-            return known;
+        List<StreamSegment> known = window;
+        int at = firstEndingAfter(known, offset);
+        boolean isHeld = at < Math.min(known.size(), RELOAD_AT) && known.get(at).startOffset() <= offset;
+        if (isHeld && uses.incrementAndGet() <= MAX_USES) {
+            return Optional.of(known.get(at));
         }
         uses.set(0);
         long before = changes.get();
@@ -49,9 +55,16 @@ final class SegmentWindow {
         return loaded.isEmpty() ? Optional.empty() : Optional.of(loaded.get(0));
     }
 
-    /** The segment behind {@code segment} if it is at hand; never looks into the manifest. */
-    Optional<StreamSegment> knownAfter(StreamSegment segment) {
-        return holding(window, segment.endOffset());
+    /** The segments in the window that follow {@code segment} and begin before {@code endOffset}. Never reads the manifest. */
+    List<StreamSegment> knownAfter(StreamSegment segment, long endOffset) {
+        List<StreamSegment> known = window;
+        int from = firstEndingAfter(known, segment.endOffset());
+        if (from == 0 || !known.get(from - 1).equals(segment)) {
+            return List.of(); // another reader has moved the window
+        }
+        int to = firstEndingAfter(known, endOffset);
+        to += to < known.size() && known.get(to).startOffset() < endOffset ? 1 : 0;
+        return known.subList(from, Math.max(from, to));
     }
 
     /** The manifest has changed: look it up again. */
@@ -74,20 +87,17 @@ final class SegmentWindow {
         }
     }
 
-    private static Optional<StreamSegment> holding(List<StreamSegment> segments, long offset) {
+    private static int firstEndingAfter(List<StreamSegment> segments, long offset) {
         int low = 0;
-        int high = segments.size() - 1;
-        while (low <= high) {
+        int high = segments.size();
+        while (low < high) {
             int middle = (low + high) >>> 1;
-            StreamSegment segment = segments.get(middle);
-            if (segment.endOffset() <= offset) {
+            if (segments.get(middle).endOffset() <= offset) {
                 low = middle + 1;
-            } else if (segment.startOffset() > offset) {
-                high = middle - 1;
             } else {
-                return Optional.of(segment);
+                high = middle;
             }
         }
-        return Optional.empty();
+        return low;
     }
 }

@@ -21,8 +21,6 @@ final class StreamReads {
     private final SegmentWindow segments;
     private final SegmentReader reader;
     private final StreamMeters meters;
-    /** Start of the segment that was prepared last; a race prepares one twice, which does no harm. */
-    private volatile long preparedOffset = -1;
 
     StreamReads(StreamTail tail, SegmentWindow segments, StreamParts parts) {
         this.tail = tail;
@@ -106,10 +104,10 @@ final class StreamReads {
         }
         StreamSegment segment = found.get();
         long from = Math.max(offset, segment.startOffset());
-        return reader.read(segment, from, maxBytes, endOffset, minOneBatch)
+        List<StreamSegment> following = segments.knownAfter(segment, Math.min(endOffset, tail.firstOffset()));
+        return reader.read(segment, following, from, maxBytes, endOffset, minOneBatch)
                 .handle((read, error) -> {
                     if (error == null) {
-                        prepareNext(segment, read);
                         return orNextSegment(read, segment, maxBytes, endOffset, minOneBatch);
                     }
                     FreshetException cause = FreshetException.of(error);
@@ -124,16 +122,6 @@ final class StreamReads {
                     return fromSegments(offset, maxBytes, endOffset, minOneBatch, reloads + 1);
                 })
                 .thenCompose(next -> next);
-    }
-
-    /** A reader in a segment's last quarter will go on to the next one: its object is opened ahead, once. */
-    private void prepareNext(StreamSegment segment, StreamRead read) {
-        long lastQuarter = segment.endOffset() - (segment.endOffset() - segment.startOffset()) / 4;
-        if (read.endOffset() < lastQuarter || preparedOffset == segment.endOffset()) {
-            return;
-        }
-        preparedOffset = segment.endOffset();
-        segments.knownAfter(segment).ifPresent(reader::prepare);
     }
 
     /** Looks at the quorum's start offset, which a trim with a lost answer may have moved. */

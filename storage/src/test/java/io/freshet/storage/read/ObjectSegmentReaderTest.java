@@ -61,7 +61,7 @@ class ObjectSegmentReaderTest {
 
     private ObjectSegmentReader newReader(int readAheadBlocks) {
         IndexCache indexes = new IndexCache(store, 1 << 20, 512, registry);
-        return new ObjectSegmentReader(indexes, cache, Clock.system(), readAheadBlocks);
+        return new ObjectSegmentReader(indexes, cache, Clock.system(), readAheadBlocks * 4096L);
     }
 
     @AfterEach

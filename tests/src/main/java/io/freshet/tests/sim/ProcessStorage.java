@@ -193,7 +193,8 @@ public final class ProcessStorage {
         BlockCache memory = new BlockCache(cache, objects, diskTier(), meters);
         blocks = memory;
         SegmentReader made = world.sabotage.reader(
-                new ObjectSegmentReader(new IndexCache(objects, 1 << 20, BLOCK_BYTES, meters), memory, process, 2),
+                new ObjectSegmentReader(
+                        new IndexCache(objects, 1 << 20, BLOCK_BYTES, meters), memory, process, 8L * BLOCK_BYTES),
                 random.fork());
         reader = made;
         try {

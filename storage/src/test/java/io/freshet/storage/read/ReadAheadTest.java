@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.storage.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.freshet.common.buffer.SharedBytes;
+import io.freshet.common.runtime.Clock;
+import io.freshet.common.stream.StreamSegment;
+import io.freshet.storage.SegmentCheckpoint;
+import io.freshet.storage.StreamLog.StreamRead;
+import io.freshet.storage.cache.BlockCache;
+import io.freshet.storage.cache.BlockCacheConfig;
+import io.freshet.storage.cache.IndexCache;
+import io.freshet.storage.format.EncodedObject;
+import io.freshet.storage.format.SampleBatches;
+import io.freshet.storage.format.SegmentContent;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Replays bundles of equal segments, with small blocks and a small cache, and counts requests. */
+class ReadAheadTest {
+    private static final int BATCH_BYTES = 1000;
+    private static final int BLOCK_BYTES = 16 << 10;
+    private static final long CACHE_BYTES = 32 << 20;
+
+    private final Random random = new Random(5);
+    private final Queue<Runnable> responses = new ArrayDeque<>();
+    private final CountingStore store = new CountingStore(responses::add);
+    private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    private final BlockCache cache = new BlockCache(
+            new BlockCacheConfig(CACHE_BYTES, CACHE_BYTES / 2, CACHE_BYTES / 8, 512 << 10), store, meters);
+    private final ObjectSegmentReader reader =
+            new ObjectSegmentReader(new IndexCache(store, 16 << 20, 512, meters), cache, Clock.system(), 1 << 20);
+    private final List<Replay> streams = new ArrayList<>();
+    private long storedBytes;
+
+    /** One partition of a consumer. Each batch has one record. */
+    private final class Replay {
+        private final List<StreamSegment> segments = new ArrayList<>();
+        private long offset;
+
+        boolean hasMore() {
+            return offset < segments.get(segments.size() - 1).endOffset();
+        }
+
+        CompletableFuture<StreamRead> read() {
+            int at = (int) (offset / segments.get(0).endOffset());
+            return reader.read(
+                    segments.get(at),
+                    segments.subList(at + 1, segments.size()),
+                    offset,
+                    BLOCK_BYTES + 900,
+                    Long.MAX_VALUE,
+                    true);
+        }
+
+        void take(CompletableFuture<StreamRead> done) {
+            assertThat(done).isCompleted();
+            StreamRead read = done.join();
+            for (SharedBytes batches : read.batches()) {
+                ByteBuffer view = batches.view();
+                for (int at = view.position(); at < view.limit(); at += BATCH_BYTES) {
+                    assertThat(view.getLong(at)).isEqualTo(offset++);
+                }
+            }
+            read.release();
+        }
+    }
+
+    @AfterEach
+    void allMemoryIsReleased() {
+        respond();
+        reader.close();
+        assertThat(cache.usedBytes()).isZero();
+    }
+
+    private void store(int bundles, int streamCount, int batchesPerSegment) {
+        for (int stream = 0; stream < streamCount; stream++) {
+            streams.add(new Replay());
+        }
+        for (int bundle = 0; bundle < bundles; bundle++) {
+            List<SegmentContent> contents = new ArrayList<>();
+            for (int stream = 0; stream < streamCount; stream++) {
+                contents.add(segment(stream, (long) bundle * batchesPerSegment, batchesPerSegment));
+            }
+            EncodedObject object = SampleBatches.object(bundle + 1, BLOCK_BYTES, contents);
+            store.add(object);
+            storedBytes += object.sizeBytes();
+            for (int stream = 0; stream < streamCount; stream++) {
+                streams.get(stream).segments.add(object.segments().get(stream));
+            }
+        }
+    }
+
+    private SegmentContent segment(long streamId, long startOffset, int batches) {
+        List<SharedBytes> content = new ArrayList<>();
+        for (int i = 0; i < batches; i++) {
+            content.add(SharedBytes.unpooled(SampleBatches.batch(random, startOffset + i, 1, BATCH_BYTES, 1)));
+        }
+        long endOffset = startOffset + batches;
+        return new SegmentContent(
+                streamId,
+                startOffset,
+                endOffset,
+                content,
+                new SegmentCheckpoint(endOffset, List.of(), new byte[0], List.of()));
+    }
+
+    private void respond() {
+        while (!responses.isEmpty()) {
+            responses.remove().run();
+        }
+    }
+
+    /** Fetches 50 partitions at a time, in a fixed random order. Returns the number of fetches that waited for the store. */
+    private int replay() {
+        List<Replay> order = new ArrayList<>(streams);
+        Collections.shuffle(order, random);
+        Queue<Replay> next = new ArrayDeque<>(order);
+        int waits = 0;
+        while (!next.isEmpty()) {
+            List<Replay> fetch = new ArrayList<>();
+            while (fetch.size() < 50 && !next.isEmpty()) {
+                fetch.add(next.remove());
+            }
+            List<CompletableFuture<StreamRead>> reads =
+                    fetch.stream().map(Replay::read).toList();
+            waits += reads.stream().allMatch(CompletableFuture::isDone) ? 0 : 1;
+            respond();
+            for (int i = 0; i < fetch.size(); i++) {
+                fetch.get(i).take(reads.get(i));
+            }
+            fetch.stream().filter(Replay::hasMore).forEach(next::add);
+        }
+        return waits;
+    }
+
+    @Test
+    void aSequentialReaderDoesNotWaitAtTheBoundariesOfObjects() {
+        store(40, 4, 64);
+        assertThat(replay()).as("only the first fetches wait").isLessThanOrEqualTo(3);
+        assertThat(store.readBytes.get()).isLessThan(storedBytes * 102 / 100);
+    }
+
+    @Test
+    void requestsAreAsLargeAsAllowed() {
+        store(10, 4, 1024);
+        replay();
+        int indexes = 2 * 10;
+        int rampUp = 4 * 8;
+        assertThat(store.reads.get()).as("two for each segment").isLessThanOrEqualTo(2 * 40 + indexes + rampUp);
+    }
+
+    @Test
+    void tinySegmentsAreReadAheadToo() {
+        store(200, 1, 1);
+        assertThat(replay()).isLessThanOrEqualTo(4);
+    }
+
+    @Test
+    void partitionsThatShareBundlesShareRequests() {
+        store(20, 200, 16);
+        replay();
+        int firstPass = 200;
+        assertThat(store.reads.get() - firstPass)
+                .as("requests for 3,800 segments")
+                .isLessThan(400);
+        assertThat(store.readBytes.get()).isLessThan(storedBytes * 105 / 100);
+    }
+
+    @Test
+    void partitionsThatNobodyReadsAreNotLoaded() {
+        store(20, 900, 1);
+        streams.subList(3, streams.size()).clear();
+        replay();
+        assertThat(meters.counter("freshet.blockcache.loaded.bytes").count()).isLessThan(3 * 20 * BATCH_BYTES * 1.1);
+    }
+
+    @Test
+    void morePartitionsThanTheCacheHasBlocksReadEachBlockOnce() {
+        store(1, 1500, 32);
+        replay();
+        // The first 256 partitions load their second block early, before the others are known.
+        assertThat(store.readBytes.get()).isLessThan(storedBytes * 115 / 100);
+    }
+
+    @Test
+    void aLongIndexTakesASecondRequestOnlyOnce() {
+        store(5, 900, 1);
+        streams.get(0).segments.forEach(segment -> {
+            reader.checkpoint(segment);
+            respond();
+        });
+        assertThat(store.reads).hasValue(5 + 1);
+    }
+}
