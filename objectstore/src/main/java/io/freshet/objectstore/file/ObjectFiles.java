@@ -65,11 +65,22 @@ final class ObjectFiles {
         isPrepared = true;
         try (DirectoryStream<Path> strays = Files.newDirectoryStream(temp)) {
             for (Path stray : strays) {
-                if (stray.getFileName().toString().startsWith(DELETED_PREFIX)
-                        || Files.getLastModifiedTime(stray).toMillis() < oldestMs) {
-                    Files.deleteIfExists(stray);
-                }
+                deleteIfStray(stray, oldestMs);
             }
+        }
+    }
+
+    /** Other processes may be using the store, and this one may have only read access. */
+    private static void deleteIfStray(Path file, long oldestMs) {
+        try {
+            if (file.getFileName().toString().startsWith(DELETED_PREFIX)
+                    || Files.getLastModifiedTime(file).toMillis() < oldestMs) {
+                Files.deleteIfExists(file);
+            }
+        } catch (NoSuchFileException e) {
+            LOG.debug("Another process has moved or deleted {}", file, e);
+        } catch (IOException e) {
+            LOG.warn("Failed to delete the temporary file {} ({}); delete it to free its space", file, e.toString());
         }
     }
 
@@ -240,14 +251,23 @@ final class ObjectFiles {
         }
     }
 
-    /** Makes what happened in {@code directories} durable; one that is gone was empty again, and its root is synced. */
+    /** Makes what happened in {@code directories} durable. */
     void syncDirectories(Collection<Path> directories) throws IOException {
         for (Path directory : directories) {
-            try {
-                syncDirectory(directory);
-            } catch (NoSuchFileException e) {
-                syncDirectory(root);
+            syncNearest(directory);
+        }
+    }
+
+    /** Syncs {@code directory} or, if it was empty and is gone, the ancestor that records its removal. Returns which one. */
+    Path syncNearest(Path directory) throws IOException {
+        try {
+            syncDirectory(directory);
+            return directory;
+        } catch (NoSuchFileException e) {
+            if (directory.equals(root)) {
+                throw e;
             }
+            return syncNearest(parentOf(directory));
         }
     }
 
