@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,17 +24,21 @@ final class DeletedFiles {
     static final int STEP_BYTES = 2 << 20;
     /** A file that has waited this long is deleted at once, so that the space is freed as fast as it is filled. */
     static final long MAX_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
+    /** With less free space, files are deleted at once, so that deleted objects never fill the disk. */
+    static final long MIN_FREE_BYTES = 4L << 30;
 
     private static final Logger LOG = LoggerFactory.getLogger(DeletedFiles.class);
 
     private final DiskPace.Steps steps;
     private final Clock clock;
+    private final LongSupplier freeBytes;
     private final Executor executor;
     private volatile boolean isHurried;
 
-    DeletedFiles(DiskPace.Steps steps, Clock clock, Executor executor) {
+    DeletedFiles(DiskPace.Steps steps, Clock clock, LongSupplier freeBytes, Executor executor) {
         this.steps = steps;
         this.clock = clock;
+        this.freeBytes = freeBytes;
         this.executor = executor;
     }
 
@@ -61,13 +66,17 @@ final class DeletedFiles {
             if (!Integer.valueOf(1).equals(Files.getAttribute(file, "unix:nlink"))) {
                 return;
             }
-            while (channel.size() > 0 && !isHurried && clock.nanoTime() - sinceNanos < MAX_WAIT_NANOS) {
+            while (channel.size() > 0 && canWait(sinceNanos)) {
                 long sizeBytes = Math.max(0, channel.size() - 1) / STEP_BYTES * STEP_BYTES;
                 steps.run(() -> channel.truncate(sizeBytes));
             }
         } catch (IOException | UnsupportedOperationException e) {
             LOG.debug("Cannot truncate {}; deleting it at once", file, e);
         }
+    }
+
+    private boolean canWait(long sinceNanos) {
+        return !isHurried && clock.nanoTime() - sinceNanos < MAX_WAIT_NANOS && freeBytes.getAsLong() >= MIN_FREE_BYTES;
     }
 
     private static void delete(Path file) {

@@ -36,8 +36,9 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Objects as files below one directory: key {@code a/b} is the file {@code a/b}. Creation is atomic between processes
  * on the same file system; after another process has replaced an object, reads may return the old content until the next
- * {@link #stat} of its key, because files are kept open. Blocking work runs on bounded pools of this store's own,
- * one for reads and one for all else, so that many reads hold up no write; when a queue is full, calls are THROTTLED.
+ * {@link #stat} of its key, because files are kept open. Blocking work runs on bounded pools of this store's own.
+ * Reads, uploads and objects that are written in pieces have one each, so that neither many reads nor paced writes delay the slots of an
+ * S3 WAL. When a queue is full, calls are THROTTLED.
  */
 public final class FileDriver implements StoreDriver {
     private static final int QUEUE_LENGTH = 4096;
@@ -49,6 +50,8 @@ public final class FileDriver implements StoreDriver {
     private final ObjectFiles files;
     private final OpenFiles openFiles;
     private final ExecutorService readPool;
+    private final ExecutorService uploadPool;
+    private final ExecutorService piecePool;
     private final ExecutorService pool;
     private final ExecutorService freeingThread;
     private final DiskPace pace;
@@ -59,10 +62,12 @@ public final class FileDriver implements StoreDriver {
         this.files = files;
         this.openFiles = new OpenFiles(settings.openFiles(), directIo);
         this.readPool = Threads.pool("freshet-file-read", settings.readThreads(), QUEUE_LENGTH);
+        this.uploadPool = Threads.pool("freshet-file-upload", settings.threads(), QUEUE_LENGTH);
+        this.piecePool = Threads.pool("freshet-file-piece", settings.threads(), QUEUE_LENGTH);
         this.pool = Threads.pool("freshet-file-store", settings.threads(), QUEUE_LENGTH);
         this.freeingThread = Threads.pool("freshet-file-free", 1, QUEUE_LENGTH);
         this.pace = new DiskPace(clock, LockSupport::parkNanos, settings.pace());
-        this.deletedFiles = new DeletedFiles(pace.background(), clock, freeingThread);
+        this.deletedFiles = new DeletedFiles(pace.background(), clock, root.toFile()::getUsableSpace, freeingThread);
         if (!settings.pace()) {
             deletedFiles.hurry();
         }
@@ -83,7 +88,7 @@ public final class FileDriver implements StoreDriver {
 
     @Override
     public CompletableFuture<Void> put(String key, Body body, String nonce) {
-        return run("put", key, () -> {
+        return run(uploadPool, "put", key, () -> {
             Path target = files.pathOf(key);
             try (DiskPace.Upload upload = pace.upload()) {
                 files.replace(target, body, nonce, upload);
@@ -114,7 +119,7 @@ public final class FileDriver implements StoreDriver {
 
     private CompletableFuture<Void> appendFrom(String key, PieceSource source, String nonce) {
         return source.next()
-                .thenCompose(piece -> run("put", key, () -> {
+                .thenCompose(piece -> run(piecePool, "put", key, () -> {
                     files.append(Body.of(piece), nonce, pace.background());
                     return PieceSource.sizeBytes(piece) == 0;
                 }))
@@ -289,6 +294,8 @@ public final class FileDriver implements StoreDriver {
     @Override
     public void close() {
         Threads.stop(readPool, STOP_TIMEOUT);
+        Threads.stop(uploadPool, STOP_TIMEOUT);
+        Threads.stop(piecePool, STOP_TIMEOUT);
         Threads.stop(pool, STOP_TIMEOUT);
         deletedFiles.hurry();
         Threads.stop(freeingThread, STOP_TIMEOUT);

@@ -7,7 +7,7 @@ import java.nio.file.Path;
  * How a file store works.
  *
  * @param root directory of the objects
- * @param threads threads for all but reads
+ * @param threads threads for uploads, as many for objects that are written in pieces, and as many for all else but reads
  * @param readThreads threads for reads
  * @param openFiles files kept open for reading
  * @param direct whether large files go past the page cache, where the file system allows that

@@ -20,6 +20,7 @@ class DeletedFilesTest {
     private final DiskTime time = new DiskTime();
     private final List<Long> sizes = new ArrayList<>();
     private long stepNanos;
+    private long freeBytes = DeletedFiles.MIN_FREE_BYTES;
     private Path file;
 
     @BeforeEach
@@ -33,7 +34,7 @@ class DeletedFilesTest {
             time.pass(stepNanos);
             sizes.add(Files.size(file));
         };
-        return new DeletedFiles(steps, time, executor);
+        return new DeletedFiles(steps, time, () -> freeBytes, executor);
     }
 
     @Test
@@ -56,6 +57,14 @@ class DeletedFilesTest {
         stepNanos = DeletedFiles.MAX_WAIT_NANOS;
         on(Runnable::run).free(file);
         assertThat(sizes).hasSize(1);
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void aFileOnANearlyFullDiskIsDeletedAtOnce() {
+        freeBytes--;
+        on(Runnable::run).free(file);
+        assertThat(sizes).isEmpty();
         assertThat(file).doesNotExist();
     }
 
