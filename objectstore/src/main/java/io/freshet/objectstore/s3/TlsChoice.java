@@ -6,7 +6,9 @@ import io.netty.handler.ssl.SslProvider;
 import java.net.URI;
 import java.security.Provider;
 import java.security.Security;
+import java.util.Arrays;
 import java.util.Properties;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +16,40 @@ import org.jspecify.annotations.Nullable;
  * verifies certificates and host names for both. The JDK is used if its TLS has been configured, because BoringSSL would ignore that.
  */
 final class TlsChoice {
+    /** The entries of {@code jdk.tls.disabledAlgorithms} in JDK releases, and algorithms that BoringSSL does not have. */
+    private static final Set<String> DISABLED_BY_DEFAULT = Set.of(
+            "",
+            "SSLv3",
+            "TLSv1",
+            "TLSv1.1",
+            "DTLSv1.0",
+            "RC4",
+            "DES",
+            "MD5withRSA",
+            "DH keySize < 1024",
+            "EC keySize < 224",
+            "3DES_EDE_CBC",
+            "anon",
+            "NULL",
+            "ECDH",
+            "DSA",
+            "DiffieHellman",
+            "include jdk.disabled.namedCurves",
+            "TLS_RSA_*",
+            "rsa_pkcs1_sha1 usage HandshakeSignature",
+            "ecdsa_sha1 usage HandshakeSignature",
+            "dsa_sha1 usage HandshakeSignature");
+
     private TlsChoice() {}
 
     /** @param endpoint null for AWS; the native library is not loaded for an {@code http} endpoint */
     static SslProvider of(@Nullable URI endpoint, Properties system) {
         boolean isPlain = endpoint != null && "http".equalsIgnoreCase(endpoint.getScheme());
-        return isPlain || isJdkConfigured(system) || !hasStandardProvider() || !OpenSsl.isAvailable()
+        return isPlain
+                        || isJdkConfigured(system)
+                        || isJdkRestricted()
+                        || !hasStandardProvider()
+                        || !OpenSsl.isAvailable()
                 ? SslProvider.JDK
                 : SslProvider.OPENSSL;
     }
@@ -30,6 +60,13 @@ final class TlsChoice {
                         || name.equals("javax.net.ssl.keyStore")
                         || name.equals("javax.net.debug")
                         || name.equals("java.security.properties"));
+    }
+
+    /** Whether {@code java.security} or the system's crypto policy disables more than the JDK does by default. */
+    private static boolean isJdkRestricted() {
+        String disabled = Security.getProperty("jdk.tls.disabledAlgorithms");
+        return disabled != null
+                && !Arrays.stream(disabled.split(",")).map(String::strip).allMatch(DISABLED_BY_DEFAULT::contains);
     }
 
     /** False if another provider, such as a FIPS module, takes precedence for TLS or for its ciphers. */

@@ -7,13 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.freshet.common.ErrorKind;
 import io.netty.handler.ssl.SslProvider;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.Security;
 import java.util.List;
 import java.util.Properties;
 import java.util.Random;
@@ -37,6 +40,8 @@ import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 /** The SDK's client against a local HTTPS server that stores one object. Its certificate is valid only for 127.0.0.1. */
 class S3ConnectionTest {
     private static final String PASSWORD = "secret";
+    private static final String DISABLED = "jdk.tls.disabledAlgorithms";
+    private static final String ORIGINALLY_DISABLED = Security.getProperty(DISABLED);
     private static final Properties ORIGINAL = new Properties();
 
     private static Path keyStore;
@@ -92,6 +97,7 @@ class S3ConnectionTest {
 
     @AfterEach
     void restoreProperties() {
+        Security.setProperty(DISABLED, ORIGINALLY_DISABLED);
         for (String name : List.of("javax.net.ssl.trustStore", "javax.net.ssl.trustStorePassword")) {
             System.getProperties().compute(name, (key, value) -> ORIGINAL.get(key));
         }
@@ -159,8 +165,32 @@ class S3ConnectionTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10, 1 << 20})
+    void aResponseThatIgnoresTheSuffixRangeIsInvalid(int objectBytes) throws Exception {
+        trustServer();
+        stored = new byte[objectBytes];
+        SuffixReader reader = new SuffixReader("read", ByteBuffer.allocate(100));
+        try (S3Connection connection = connect("127.0.0.1")) {
+            ErrorKind kind = connection
+                    .send(client -> client.getObject(r -> r.bucket("b").key("k").range("bytes=-100"), reader))
+                    .handle((size, error) ->
+                            S3Errors.of("read", "k", "store", error).kind())
+                    .get(30, TimeUnit.SECONDS);
+            assertThat(kind).isEqualTo(ErrorKind.INVALID);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "ChaCha20-Poly1305", "RSA keySize < 3072"})
+    void theJdkIsUsedIfItsSecurityPropertiesDisableMore(String entry) {
+        Security.setProperty(DISABLED, "SSLv3, " + entry);
+        assertThat(TlsChoice.of(null, new Properties())).isEqualTo(SslProvider.JDK);
+    }
+
     @Test
     void boringSslIsTheDefaultForHttps() {
+        Security.setProperty(DISABLED, "SSLv3, TLSv1, TLSv1.1, RC4, DH keySize < 1024, anon, NULL");
         Properties system = new Properties();
         system.setProperty("javax.net.ssl.trustStore", "private-ca.p12");
         assertThat(TlsChoice.of(null, system)).isEqualTo(SslProvider.OPENSSL);
