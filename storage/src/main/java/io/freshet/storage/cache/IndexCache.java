@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +26,17 @@ import org.jspecify.annotations.Nullable;
 public final class IndexCache {
     private static final int MAX_LEARNED_BYTES = 1 << 20;
 
+    /** Each opening holds a heap buffer. Beyond this total, nothing is opened ahead, and readers get small buffers. */
+    private static final long MAX_OPENING_BYTES = 32 << 20;
+
+    private static final int SMALL_HINT_BYTES = 16 << 10;
+
     private final ObjectStore store;
     private final int tailHintBytes;
     private final LongFunction<OptionalLong> sizes;
     private final AsyncCache<Long, ObjectIndex> indexes;
     private final Counter opens;
+    private final AtomicLong openingBytes = new AtomicLong();
 
     /** Covers the latest tail that needed a second request, because the objects of a cluster have similar numbers of segments. */
     private volatile int longTailBytes;
@@ -72,8 +79,11 @@ public final class IndexCache {
             return known;
         }
         opens.increment();
+        int hintBytes = isBusy() ? Math.min(tailHintBytes, SMALL_HINT_BYTES) : Math.max(tailHintBytes, longTailBytes);
+        openingBytes.addAndGet(hintBytes);
         // The entry of a failed opening is removed by the cache.
-        tryTwice(objectId, Math.max(tailHintBytes, longTailBytes)).whenComplete((index, error) -> {
+        tryTwice(objectId, hintBytes).whenComplete((index, error) -> {
+            openingBytes.addAndGet(-hintBytes);
             if (error == null) {
                 opened.complete(index);
             } else {
@@ -81,6 +91,16 @@ public final class IndexCache {
             }
         });
         return opened;
+    }
+
+    /** Begins to open an object that nobody waits for, unless too many are being opened. Returns its index if that is in memory. */
+    public @Nullable ObjectIndex openAhead(long objectId) {
+        CompletableFuture<ObjectIndex> opened = isBusy() ? indexes.getIfPresent(objectId) : open(objectId);
+        return opened != null && opened.isDone() && !opened.isCompletedExceptionally() ? opened.join() : null;
+    }
+
+    private boolean isBusy() {
+        return openingBytes.get() >= MAX_OPENING_BYTES;
     }
 
     /** The object's index if it is in memory. */

@@ -10,7 +10,6 @@ import io.freshet.storage.format.ObjectIndex;
 import io.freshet.storage.format.SegmentTrailer;
 import io.freshet.storage.read.SequentialReaders.Sequence;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,14 +110,13 @@ final class ReadAhead {
                     break;
                 }
                 distanceBytes += next.sizeBytes();
-                CompletableFuture<ObjectIndex> opened = indexes.open(next.objectId());
-                continues = continues && opened.isDone() && !opened.isCompletedExceptionally() && request(opened, next);
+                ObjectIndex opened = indexes.openAhead(next.objectId());
+                continues = continues && opened != null && request(opened, next);
             }
             return coveredBytes;
         }
 
-        private boolean request(CompletableFuture<ObjectIndex> opened, StreamSegment segment) {
-            ObjectIndex index = opened.join();
+        private boolean request(ObjectIndex index, StreamSegment segment) {
             return index.segment(segment.streamId(), segment.startOffset())
                     .map(trailer -> request(index, trailer, index.blockAt(trailer, segment.startOffset())))
                     .orElse(false);

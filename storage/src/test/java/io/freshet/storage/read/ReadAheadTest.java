@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.StreamLog.StreamRead;
@@ -191,6 +192,35 @@ class ReadAheadTest {
         replay();
         // The first 256 partitions load their second block early, before the others are known.
         assertThat(store.readBytes.get()).isLessThan(storedBytes * 115 / 100);
+    }
+
+    @Test
+    void theBuffersOfIndexesThatAreBeingOpenedAreBounded() {
+        store(1, 1, 1);
+        int hintBytes = 1 << 20;
+        byte[] corrupt = new byte[hintBytes];
+        for (long id = 2; id <= 200; id++) {
+            store.objects.put(ObjectKeys.dataKey(id), corrupt);
+        }
+        IndexCache indexes = new IndexCache(store, 16 << 20, hintBytes, meters);
+        for (long id = 2; id <= 100; id++) {
+            indexes.openAhead(id);
+        }
+        assertThat(store.reads).hasValue(32);
+        CompletableFuture<?> demanded = indexes.open(1);
+        for (long id = 101; id <= 200; id++) {
+            indexes.open(id);
+        }
+        assertThat(store.readBytes.get()).isLessThan(34L * hintBytes);
+
+        respond();
+        assertThat(demanded).isCompleted();
+        indexes.forget(1);
+        indexes.openAhead(1);
+        respond();
+        assertThat(indexes.openAhead(1))
+                .as("failed openings free their share too")
+                .isNotNull();
     }
 
     @Test
