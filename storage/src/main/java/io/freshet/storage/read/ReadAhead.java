@@ -6,6 +6,7 @@ import io.freshet.common.stream.StreamSegment;
 import io.freshet.storage.cache.BlockCache;
 import io.freshet.storage.cache.IndexCache;
 import io.freshet.storage.format.BlockEntry;
+import io.freshet.storage.format.ObjectFormat;
 import io.freshet.storage.format.ObjectIndex;
 import io.freshet.storage.format.SegmentTrailer;
 import io.freshet.storage.read.SequentialReaders.Sequence;
@@ -77,14 +78,15 @@ final class ReadAhead {
         }
         // The window is refilled in large steps, because each request has a price.
         long stepBytes = Math.min(windowBytes / 2, cache.config().maxLoadBytes());
-        if (windowBytes > 0 && aheadBytes <= windowBytes - stepBytes) {
-            aheadBytes = new Refill(windowBytes, stepBytes, request.following()).from(index, segment, at.block());
+        if (windowBytes > 0 && aheadBytes <= Math.max(readBytes, windowBytes - stepBytes)) {
+            aheadBytes = new Refill(windowBytes, stepBytes, request.following()).from(index, segment, at);
         }
         readers.moved(
                 request.streamId(),
                 request.offset(),
                 at.nextOffset(),
-                new Sequence(index.objectId(), at.block(), at.position(), windowBytes, aheadBytes));
+                new Sequence(index.objectId(), at.block(), at.position(), windowBytes, aheadBytes),
+                at.block() >= segment.endBlock() && request.following().isEmpty());
     }
 
     /** One pass over a reader's window. It skips the blocks that are cached or in flight. */
@@ -101,7 +103,11 @@ final class ReadAhead {
         }
 
         /** Returns how many bytes ahead of the reader have been requested. */
-        long from(ObjectIndex index, SegmentTrailer segment, int block) {
+        long from(ObjectIndex index, SegmentTrailer segment, Cursor at) {
+            // A partly read block is in memory already, and is not part of the window.
+            boolean isPartlyRead = at.position() > ObjectFormat.BLOCK_HEADER_BYTES;
+            int block = isPartlyRead ? at.block() + 1 : at.block();
+            int restBytes = isPartlyRead ? index.blocks().get(at.block()).sizeBytes() - at.position() : 0;
             boolean continues = request(index, segment, block);
             // Indexes are opened a window earlier than their blocks.
             long distanceBytes = bytesFrom(index, segment, block);
@@ -113,7 +119,7 @@ final class ReadAhead {
                 ObjectIndex opened = indexes.openAhead(next.objectId());
                 continues = continues && opened != null && request(opened, next);
             }
-            return coveredBytes;
+            return restBytes + coveredBytes;
         }
 
         private boolean request(ObjectIndex index, StreamSegment segment) {
@@ -125,7 +131,10 @@ final class ReadAhead {
         /** Returns whether the rest of the segment has been requested. */
         private boolean request(ObjectIndex index, SegmentTrailer segment, int fromBlock) {
             int end = fromBlock;
-            long roomBytes = windowBytes - coveredBytes;
+            // Small segments get half of the window, which leaves a margin for neighbors that are one segment behind.
+            boolean isShared = bytesFrom(index, segment, segment.firstBlock()) <= MAX_SHARED_BLOCK_BYTES
+                    && segment.endBlock() - segment.firstBlock() == 1;
+            long roomBytes = (isShared ? windowBytes / 2 : windowBytes) - coveredBytes;
             while (end < segment.endBlock() && index.blocks().get(end).sizeBytes() <= roomBytes) {
                 roomBytes -= index.blocks().get(end++).sizeBytes();
             }

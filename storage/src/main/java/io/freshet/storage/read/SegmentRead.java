@@ -133,6 +133,11 @@ final class SegmentRead {
             cache.prefetch(index, block, wantedEnd());
             near = cache.acquireIfNear(index, block);
         }
+        if (near != null && !near.isDone() && takenBytes >= request.maxBytes() * 3L / 4) {
+            // The rest of a nearly full read is not worth delaying the whole fetch.
+            near.thenAccept(CachedBlock::release);
+            return null;
+        }
         return near;
     }
 

@@ -24,9 +24,11 @@ final class SequentialReaders {
     private final TreeSet<Position> positions =
             new TreeSet<>(Comparator.comparingLong(Position::streamId).thenComparingLong(Position::offset));
 
+    private int atEnd;
+
     private record Position(long streamId, long offset) {}
 
-    private record Entry(Sequence sequence, long atNanos) {}
+    private record Entry(Sequence sequence, boolean isAtEnd, long atNanos) {}
 
     /**
      * The state that one read hands to the next.
@@ -47,28 +49,38 @@ final class SequentialReaders {
         return entry == null ? null : entry.sequence;
     }
 
+    /** The number of readers that have more to read. */
     synchronized int count() {
-        return byAge.size();
+        return byAge.size() - atEnd;
     }
 
-    /** Records a read from {@code fromOffset} to {@code toOffset}, and forgets idle readers. */
-    synchronized void moved(long streamId, long fromOffset, long toOffset, Sequence sequence) {
+    /**
+     * Records a read from {@code fromOffset} to {@code toOffset}, and forgets idle readers.
+     *
+     * @param isAtEnd whether no segment is known to follow
+     */
+    synchronized void moved(long streamId, long fromOffset, long toOffset, Sequence sequence, boolean isAtEnd) {
         long nowNanos = clock.nanoTime();
-        Position from = new Position(streamId, fromOffset);
         Position to = new Position(streamId, toOffset);
-        byAge.remove(from);
-        positions.remove(from);
-        byAge.remove(to);
-        byAge.put(to, new Entry(sequence, nowNanos));
+        remove(new Position(streamId, fromOffset));
+        remove(to);
+        byAge.put(to, new Entry(sequence, isAtEnd, nowNanos));
         positions.add(to);
-        var oldest = byAge.entrySet().iterator();
-        while (oldest.hasNext()) {
-            Map.Entry<Position, Entry> entry = oldest.next();
-            if (nowNanos - entry.getValue().atNanos <= IDLE_NANOS && byAge.size() <= MAX_READERS) {
+        atEnd += isAtEnd ? 1 : 0;
+        while (true) {
+            Map.Entry<Position, Entry> oldest = byAge.entrySet().iterator().next();
+            if (nowNanos - oldest.getValue().atNanos <= IDLE_NANOS && byAge.size() <= MAX_READERS) {
                 return;
             }
-            positions.remove(entry.getKey());
-            oldest.remove();
+            remove(oldest.getKey());
+        }
+    }
+
+    private void remove(Position position) {
+        Entry entry = byAge.remove(position);
+        if (entry != null) {
+            positions.remove(position);
+            atEnd -= entry.isAtEnd ? 1 : 0;
         }
     }
 

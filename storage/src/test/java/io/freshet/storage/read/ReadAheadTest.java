@@ -43,6 +43,8 @@ class ReadAheadTest {
             new ObjectSegmentReader(new IndexCache(store, 16 << 20, 512, meters), cache, Clock.system(), 1 << 20);
     private final List<Replay> streams = new ArrayList<>();
     private long storedBytes;
+    private int objects;
+    private int firstStreamId;
 
     /** One partition of a consumer. Each batch has one record. */
     private final class Replay {
@@ -91,15 +93,16 @@ class ReadAheadTest {
         for (int bundle = 0; bundle < bundles; bundle++) {
             List<SegmentContent> contents = new ArrayList<>();
             for (int stream = 0; stream < streamCount; stream++) {
-                contents.add(segment(stream, (long) bundle * batchesPerSegment, batchesPerSegment));
+                contents.add(segment(firstStreamId + stream, (long) bundle * batchesPerSegment, batchesPerSegment));
             }
-            EncodedObject object = SampleBatches.object(bundle + 1, BLOCK_BYTES, contents);
+            EncodedObject object = SampleBatches.object(++objects, BLOCK_BYTES, contents);
             store.add(object);
             storedBytes += object.sizeBytes();
             for (int stream = 0; stream < streamCount; stream++) {
                 streams.get(stream).segments.add(object.segments().get(stream));
             }
         }
+        firstStreamId += streamCount;
     }
 
     private SegmentContent segment(long streamId, long startOffset, int batches) {
@@ -153,6 +156,13 @@ class ReadAheadTest {
     }
 
     @Test
+    void aWindowOfOneBlockCoversTheNextFetch() {
+        store(8, 200, 64);
+        int firstTwoPasses = 2 * 200 / 50;
+        assertThat(replay()).as("of about 130 fetches").isLessThanOrEqualTo(3 * firstTwoPasses);
+    }
+
+    @Test
     void requestsAreAsLargeAsAllowed() {
         store(10, 4, 1024);
         replay();
@@ -176,6 +186,22 @@ class ReadAheadTest {
                 .as("requests for 3,800 segments")
                 .isLessThan(400);
         assertThat(store.readBytes.get()).isLessThan(storedBytes * 105 / 100);
+    }
+
+    @Test
+    void requestsAreSharedWhenABundleIsAsLargeAsAllWindows() {
+        store(12, 256, 16);
+        replay();
+        assertThat(store.reads.get() - 256).as("requests for 2,816 segments").isLessThan(300);
+    }
+
+    @Test
+    void readersThatHaveFinishedLeaveTheirShareToOthers() {
+        store(1, 1000, 1);
+        replay();
+        streams.clear();
+        store(40, 4, 64);
+        assertThat(replay()).isLessThanOrEqualTo(3);
     }
 
     @Test
