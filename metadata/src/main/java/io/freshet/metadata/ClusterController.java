@@ -6,6 +6,7 @@ import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.ObjectCommit;
 import io.freshet.common.stream.RetiredObject;
 import io.freshet.common.stream.SegmentReplacement;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.metadata.balance.BalanceDescription;
 import io.freshet.metadata.balance.LoadReport;
@@ -300,6 +301,14 @@ public interface ClusterController extends StateQueries {
      */
     default CompletableFuture<Void> trimWal(int brokerId, long brokerEpoch, long startSlot) {
         return run(WalCommandTypes.TRIM_WAL, new WalCommandTypes.Trim(new Process(brokerId, brokerEpoch), startSlot));
+    }
+
+    /**
+     * Opens a WAL whose slots are in other stores than the cluster's, or replaces the marks of an open one if the placement's version
+     * is higher. A change of marks fails with UNAVAILABLE while the owner is fenced.
+     */
+    default CompletableFuture<Void> placeWal(int brokerId, long walEpoch, WalPlacement placement) {
+        return run(WalCommandTypes.PLACE_WAL, new WalCommandTypes.Place(new Process(brokerId, walEpoch), placement));
     }
 
     /** Forgets a sealed WAL, which can never be opened again; INVALID if it is still open. */

@@ -42,6 +42,9 @@ public final class FreshetVersion {
     /** The schema registry. */
     public static final short REGISTRY = QUORUM_MIRROR;
 
+    /** WALs in other stores than the cluster's, which earlier releases cannot find. */
+    public static final short WAL_STORES = QUORUM_MIRROR;
+
     /** What this version knows. */
     public static final Range SUPPORTED = new Range(SINGLE, QUORUM_MIRROR);
 

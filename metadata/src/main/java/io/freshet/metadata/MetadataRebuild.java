@@ -12,6 +12,7 @@ import io.freshet.metadata.record.CatalogRecord;
 import io.freshet.metadata.record.NextIdsRecord;
 import io.freshet.metadata.record.ObjectRecord;
 import io.freshet.metadata.record.OpenWalRecord;
+import io.freshet.metadata.record.PlaceWalRecord;
 import io.freshet.metadata.record.SealWalRecord;
 import io.freshet.metadata.record.StreamRecord;
 import io.freshet.metadata.record.TrimStreamRecord;
@@ -157,6 +158,9 @@ public final class MetadataRebuild {
     /** Adds an S3 WAL that the node's first start recovers. */
     public void addWal(WalState wal) {
         changes.add(new OpenWalRecord(wal.brokerId(), wal.brokerEpoch()).versioned());
+        if (!wal.placement().isMain()) {
+            changes.add(new PlaceWalRecord(wal.brokerId(), wal.brokerEpoch(), wal.placement()).versioned());
+        }
         if (wal.startSlot() > 0) {
             changes.add(new TrimWalRecord(wal.brokerId(), wal.brokerEpoch(), wal.startSlot()).versioned());
         }

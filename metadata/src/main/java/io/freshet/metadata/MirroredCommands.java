@@ -34,6 +34,7 @@ record MirroredCommands(ClusterController controller, Manifests manifests, Suppl
     private static final Set<CommandType<?, ?>> WAL_CHANGES = Set.of(
             BrokerCommandTypes.REGISTER_BROKER,
             WalCommandTypes.OPEN_WAL,
+            WalCommandTypes.PLACE_WAL,
             WalCommandTypes.IMPORT_WAL,
             WalCommandTypes.TRIM_WAL,
             WalCommandTypes.RETIRE_WAL);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.IdRange;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
@@ -26,6 +27,7 @@ import io.freshet.wal.s3.S3WalServices;
 import io.freshet.wal.s3.SealedWals;
 import io.freshet.wal.s3.WalCatalog;
 import io.freshet.wal.s3.WalRegistry;
+import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -98,7 +100,8 @@ class S3WalOnSlotObjectsTest {
                 new S3WalServices(runtime, runtime, runtime.executor(), random::nextLong, new SimpleMeterRegistry());
         SlotObjects format = new SlotObjects(ObjectFormat.MIN_BLOCK_TARGET_BYTES);
         S3Wal wal = runtime.await(S3Wal.open(S3WalConfig.of(3, epoch), store, registry, format, services));
-        SealedWals sealedWals = new SealedWals(SealedWals.Bounds.DEFAULT, store, registry, registry, format, services);
+        SealedWals sealedWals =
+                new SealedWals(SealedWals.Bounds.DEFAULT, WalStores.of(store), registry, registry, format, services);
         for (long stream : written.keySet()) {
             for (SealedWals.Holding holding : sealedWals.holding(stream, 0)) {
                 runtime.await(sealedWals.read(holding, stream, 0, (leaderEpoch, base, end, payload) -> {
@@ -171,6 +174,11 @@ class S3WalOnSlotObjectsTest {
         public CompletableFuture<Void> open(int brokerId, long brokerEpoch) {
             wals.put(brokerEpoch, new WalState(brokerId, brokerEpoch, 0, WalState.NOT_SEALED));
             return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public CompletableFuture<Void> place(int brokerId, long walEpoch, WalPlacement placement) {
+            throw new UnsupportedOperationException("These tests use only the cluster's object store");
         }
 
         @Override

@@ -19,6 +19,7 @@ import io.freshet.wal.s3.S3WalRecovery;
 import io.freshet.wal.s3.S3WalServices;
 import io.freshet.wal.s3.SealedWals;
 import io.freshet.wal.s3.WalRegistry;
+import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class TakeoverThroughput {
             quorum.fence(1);
             long began = System.nanoTime();
             if (run == 0) {
-                new S3WalRecovery(2, 16, slow, registry, slots, services)
+                new S3WalRecovery(2, 16, WalStores.of(slow), registry, slots, services)
                         .seal(quorum.wals().get(0))
                         .join();
                 System.out.printf("sealed in %d ms: %s%n", (System.nanoTime() - began) / 1_000_000, quorum.wals());
@@ -74,8 +75,8 @@ final class TakeoverThroughput {
                             metadata,
                             new WholeObjectReader(store),
                             List.of(new StorageParts.Lane("s3", visitor -> wal)),
-                            Optional.of(
-                                    new SealedWals(SealedWals.Bounds.DEFAULT, slow, quorum, registry, slots, services)),
+                            Optional.of(new SealedWals(
+                                    SealedWals.Bounds.DEFAULT, WalStores.of(slow), quorum, registry, slots, services)),
                             clock,
                             scheduler,
                             executor,

@@ -39,6 +39,11 @@ public interface WriteAheadLog extends AutoCloseable {
         return 0;
     }
 
+    /** The time after which this WAL needs its records to be uploaded at present, if that is sooner than the configured age. */
+    default long maxUploadAgeMs() {
+        return Long.MAX_VALUE;
+    }
+
     /** Room for records, in bytes. */
     long capacityBytes();
 

@@ -13,6 +13,9 @@ public final class ObjectKeys {
     /** All slots of S3 WALs are under this prefix. */
     public static final String WAL_PREFIX = "wal/";
 
+    /** The mark of a store that holds WALs for a cluster. A rule that expires the slots removes it too, which reveals the loss. */
+    public static final String WAL_STORE_MARK = WAL_PREFIX + "store-mark";
+
     /** The checkpoints of streams whose segments were all deleted are under this prefix. */
     public static final String CHECKPOINT_PREFIX = "checkpoints/";
 
@@ -71,6 +74,24 @@ public final class ObjectKeys {
     /** {@code <walPrefix><16 hex digits of the slot>}: ascending keys are ascending slots. */
     public static String slotKey(int brokerId, long brokerEpoch, long slot) {
         return String.format("%s%016x", walPrefix(brokerId, brokerEpoch), slot);
+    }
+
+    /** {@code <walPrefix>stores}, in the cluster's object store: the placement of a WAL whose slots are in other stores. */
+    public static String walPlacementKey(int brokerId, long brokerEpoch) {
+        return walPrefix(brokerId, brokerEpoch) + "stores";
+    }
+
+    /** {@code <walPrefix>end}, in the cluster's object store: the end of a WAL whose slots are in other stores. */
+    public static String walEndKey(int brokerId, long brokerEpoch) {
+        return walPrefix(brokerId, brokerEpoch) + "end";
+    }
+
+    /** Slot 0 of the WAL in a key made by {@link #walPlacementKey} or {@link #walEndKey}; empty if {@code key} is neither. */
+    public static Optional<Slot> walOfNote(String key) {
+        if (!key.endsWith("/stores") && !key.endsWith("/end")) {
+            return Optional.empty();
+        }
+        return slot(key.substring(0, key.lastIndexOf('/') + 1) + "0".repeat(16));
     }
 
     /** The slot in a key made by {@link #slotKey}; empty if {@code key} is not one. */

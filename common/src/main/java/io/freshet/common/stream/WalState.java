@@ -5,13 +5,28 @@ package io.freshet.common.stream;
  * What the quorum knows of one S3 WAL: the slots that one process of a broker wrote.
  *
  * @param brokerId the owner
- * @param brokerEpoch the owner's registration
+ * @param brokerEpoch the owner's registration, and the lane: see {@link WalEpochs}
  * @param startSlot first slot that may hold records which no object holds; slots below are, or may be, deleted
  * @param sealedEndSlot slot after the last one that counts; −1 while the WAL is not sealed
+ * @param placement where its slots are
  */
-public record WalState(int brokerId, long brokerEpoch, long startSlot, long sealedEndSlot) {
+public record WalState(int brokerId, long brokerEpoch, long startSlot, long sealedEndSlot, WalPlacement placement) {
     /** The end of a WAL that its owner may still write. */
     public static final long NOT_SEALED = -1;
+
+    /** A WAL in the cluster's object store. */
+    public WalState(int brokerId, long brokerEpoch, long startSlot, long sealedEndSlot) {
+        this(brokerId, brokerEpoch, startSlot, sealedEndSlot, WalPlacement.MAIN);
+    }
+
+    public boolean isExpress() {
+        return WalEpochs.isExpress(brokerEpoch);
+    }
+
+    /** The broker epoch of the registration that owns it. */
+    public long registration() {
+        return WalEpochs.registration(brokerEpoch);
+    }
 
     public boolean isSealed() {
         return sealedEndSlot != NOT_SEALED;

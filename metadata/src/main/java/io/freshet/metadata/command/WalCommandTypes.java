@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.command;
 
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
+import io.freshet.common.stream.WalStore;
 import io.freshet.metadata.command.BrokerCommandTypes.Process;
 import io.freshet.metadata.command.CommandType.Done;
 import java.util.List;
@@ -40,13 +42,36 @@ public final class WalCommandTypes {
                             in -> new Import(Process.read(in), readSeal(in))))
             .repeatable();
 
-    public static final List<CommandType<?, ?>> ALL = List.of(OPEN_WAL, SEAL_WAL, TRIM_WAL, RETIRE_WAL, IMPORT_WAL);
+    public static final CommandType<Place, Done> PLACE_WAL = CommandType.doing(
+                    65, "placeWal", Codec.of(WalCommandTypes::writePlace, WalCommandTypes::readPlace))
+            .repeatable();
+
+    public static final List<CommandType<?, ?>> ALL =
+            List.of(OPEN_WAL, SEAL_WAL, TRIM_WAL, RETIRE_WAL, IMPORT_WAL, PLACE_WAL);
 
     private WalCommandTypes() {}
 
     public record Trim(Process wal, long startSlot) {}
 
     public record Import(Process dead, WalSeal seal) {}
+
+    public record Place(Process wal, WalPlacement placement) {}
+
+    private static void writePlace(CommandWriter out, Place place) {
+        Process.write(out, place.wal);
+        out.writeInt(place.placement.version());
+        out.writeList(place.placement.stores(), (element, store) -> {
+            element.writeString(store.uri());
+            element.writeString(store.mark());
+        });
+    }
+
+    private static Place readPlace(CommandReader in) {
+        return new Place(
+                Process.read(in),
+                new WalPlacement(
+                        in.readInt(), in.readList(store -> new WalStore(store.readString(), store.readString()))));
+    }
 
     private static void writeSeal(CommandWriter out, WalSeal seal) {
         out.writeInt(seal.brokerId());

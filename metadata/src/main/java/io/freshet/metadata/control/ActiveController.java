@@ -192,6 +192,10 @@ public final class ActiveController implements ClusterController {
                         (state, brought) -> WalImports.bringIn(
                                 state, brought.dead().brokerId(), brought.dead().brokerEpoch(), brought.seal()))
                 .settle(
+                        WalCommandTypes.PLACE_WAL,
+                        (state, place) -> WalCommands.place(
+                                state, place.wal().brokerId(), place.wal().brokerEpoch(), place.placement()))
+                .settle(
                         WalCommandTypes.TRIM_WAL,
                         (state, trim) -> WalCommands.trim(
                                 state, trim.wal().brokerId(), trim.wal().brokerEpoch(), trim.startSlot()))

@@ -3,11 +3,16 @@ package io.freshet.metadata.control;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
+import io.freshet.common.stream.WalStore;
+import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.control.Command.Decision;
 import io.freshet.metadata.record.OpenWalRecord;
 import io.freshet.metadata.record.OwnRecord;
+import io.freshet.metadata.record.PlaceWalRecord;
 import io.freshet.metadata.record.RetireWalRecord;
 import io.freshet.metadata.record.SealWalRecord;
 import io.freshet.metadata.record.TrimWalRecord;
@@ -16,6 +21,7 @@ import io.freshet.metadata.state.ManifestView.StreamBounds;
 import io.freshet.metadata.state.WalView;
 import java.util.List;
 import org.apache.kafka.metadata.BrokerRegistration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands on S3 WALs. A WAL is open, then sealed, then retired, and never goes back. While it is open only the process
@@ -27,6 +33,40 @@ final class WalCommands {
 
     static Decision<Boolean> open(Speculation state, int brokerId, long brokerEpoch) {
         StreamCommands.requireBrokerEpoch(state.image(), brokerId, brokerEpoch);
+        return unsealed(state, brokerId, brokerEpoch) == null
+                ? changed(new OpenWalRecord(brokerId, brokerEpoch))
+                : unchanged();
+    }
+
+    static Decision<Boolean> place(Speculation state, int brokerId, long walEpoch, WalPlacement placement) {
+        FreshetVersion.require(state.image(), FreshetVersion.WAL_STORES, "A WAL in a store of its own");
+        StreamCommands.requireBrokerEpoch(state.image(), brokerId, WalEpochs.registration(walEpoch));
+        int stores = WalEpochs.isExpress(walEpoch) ? WalPlacement.EXPRESS_STORES : 1;
+        if (placement.stores().size() != stores || placement.version() < 1) {
+            throw invalid(name(brokerId, walEpoch) + " needs " + stores + " stores and a positive version, but has "
+                    + placement);
+        }
+        WalState wal = unsealed(state, brokerId, walEpoch);
+        PlaceWalRecord placed = new PlaceWalRecord(brokerId, walEpoch, placement);
+        if (wal == null) {
+            return Decision.of(List.of(new OpenWalRecord(brokerId, walEpoch).versioned(), placed.versioned()), true);
+        }
+        if (!uris(wal.placement()).equals(uris(placement))) {
+            throw invalid(name(brokerId, walEpoch) + " was opened with other stores; re-register to change them");
+        }
+        if (placement.version() <= wal.placement().version()) {
+            return unchanged();
+        }
+        requireUnfenced(state, brokerId);
+        return changed(placed);
+    }
+
+    private static List<String> uris(WalPlacement placement) {
+        return placement.stores().stream().map(WalStore::uri).toList();
+    }
+
+    /** The WAL, or null if it has not been opened yet. Fails with FENCED if it has been taken over. */
+    private static @Nullable WalState unsealed(Speculation state, int brokerId, long brokerEpoch) {
         WalView wals = state.manifests().wals();
         WalState wal = wals.wal(brokerId, brokerEpoch);
         if (wals.isBelowRetired(brokerId, brokerEpoch) || (wal != null && wal.isSealed())) {
@@ -36,7 +76,7 @@ final class WalCommands {
                             + " is sealed or retired because another process has taken it over; re-register and open a"
                             + " WAL with the new epoch");
         }
-        return wal == null ? changed(new OpenWalRecord(brokerId, brokerEpoch)) : unchanged();
+        return wal;
     }
 
     static Decision<Boolean> seal(Speculation state, WalSeal seal) {
@@ -79,7 +119,7 @@ final class WalCommands {
         if (!wal.isSealed()) {
             // A recoverer lists from the start slot on: if its owner trimmed now, deleted slots would look like the
             // end.
-            StreamCommands.requireBrokerEpoch(state.image(), brokerId, brokerEpoch);
+            StreamCommands.requireBrokerEpoch(state.image(), brokerId, wal.registration());
             requireUnfenced(state, brokerId);
         } else {
             requireFreeable(state, wal, startSlot);
@@ -96,7 +136,7 @@ final class WalCommands {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     "Broker " + brokerId
-                            + " is fenced, so its WAL cannot be trimmed while other brokers may be sealing it; retry"
+                            + " is fenced, so its WAL cannot be changed while other brokers may be sealing it; retry"
                             + " when the broker is unfenced");
         }
     }
@@ -153,7 +193,8 @@ final class WalCommands {
     }
 
     private static String name(int brokerId, long brokerEpoch) {
-        return "The WAL of broker " + brokerId + ", epoch " + brokerEpoch + ",";
+        return (WalEpochs.isExpress(brokerEpoch) ? "The express WAL" : "The WAL") + " of broker " + brokerId
+                + ", epoch " + WalEpochs.registration(brokerEpoch) + ",";
     }
 
     private static FreshetException invalid(String message) {

@@ -55,6 +55,7 @@ public abstract sealed class OwnRecord implements ApiMessage
             case NextIdsRecord.API_KEY -> new NextIdsRecord();
             case RowsRecord.API_KEY -> new RowsRecord();
             case OpenWalRecord.API_KEY -> new OpenWalRecord();
+            case PlaceWalRecord.API_KEY -> new PlaceWalRecord();
             case TrimWalRecord.API_KEY -> new TrimWalRecord();
             case SealWalRecord.API_KEY -> new SealWalRecord();
             case RetireWalRecord.API_KEY -> new RetireWalRecord();

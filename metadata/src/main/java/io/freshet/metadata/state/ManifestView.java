@@ -13,6 +13,7 @@ import io.freshet.metadata.record.NextIdsRecord;
 import io.freshet.metadata.record.ObjectRecord;
 import io.freshet.metadata.record.OpenWalRecord;
 import io.freshet.metadata.record.OwnRecord;
+import io.freshet.metadata.record.PlaceWalRecord;
 import io.freshet.metadata.record.RegistryRecord;
 import io.freshet.metadata.record.RemoveStreamRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord;
@@ -161,6 +162,8 @@ public final class ManifestView {
             raiseNextIds(ids.nextStreamId(), ids.nextObjectId());
         } else if (change instanceof OpenWalRecord opened) {
             wals.apply(opened);
+        } else if (change instanceof PlaceWalRecord placed) {
+            wals.apply(placed);
         } else if (change instanceof TrimWalRecord trim) {
             wals.apply(trim);
         } else if (change instanceof SealWalRecord seal) {

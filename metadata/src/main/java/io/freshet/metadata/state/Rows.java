@@ -4,10 +4,12 @@ package io.freshet.metadata.state;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.MoveWish;
 import io.freshet.metadata.WalLanes;
+import io.freshet.metadata.record.PlaceWalRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -59,19 +61,26 @@ final class Rows {
         }
     }
 
-    /** A WAL as stored. */
-    static byte[] encodeWal(long startSlot, long sealedEndSlot) {
-        return ByteBuffer.allocate(1 + 2 * 8)
+    /** A WAL as stored. The placement is omitted for a WAL in the cluster's object store. */
+    static byte[] encodeWal(WalState wal) {
+        byte[] placement = wal.placement().isMain() ? new byte[0] : PlaceWalRecord.encode(wal.placement());
+        return ByteBuffer.allocate(1 + 2 * 8 + placement.length)
                 .put(VERSION)
-                .putLong(startSlot)
-                .putLong(sealedEndSlot)
+                .putLong(wal.startSlot())
+                .putLong(wal.sealedEndSlot())
+                .put(placement)
                 .array();
     }
 
     static WalState decodeWal(byte[] key, byte[] value) {
         ByteBuffer keyIn = ByteBuffer.wrap(key);
         ByteBuffer in = open(value);
-        return new WalState(keyIn.getInt(), keyIn.getLong(), in.getLong(), in.getLong());
+        return new WalState(
+                keyIn.getInt(),
+                keyIn.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.hasRemaining() ? PlaceWalRecord.decodePlacement(in) : WalPlacement.MAIN);
     }
 
     static byte[] encodeSegment(StreamSegment segment) {

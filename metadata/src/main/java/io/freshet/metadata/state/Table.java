@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
  * WALS        brokerId int, brokerEpoch long       -> startSlot long, sealedEndSlot long (-1: not sealed)
  * WAL_ENDS    brokerId int, brokerEpoch long,
  *             streamId long                        -> endOffset long; the stream's end in a sealed WAL
- * WAL_FLOORS  brokerId int                         -> brokerEpoch long; the newest that was retired
+ * WAL_FLOORS  brokerId int                         -> brokerEpoch long; the newest that was retired. For express WALs, 2^52 long follows in the key
  * MEMBERS     brokerId int                         -> brokerEpoch long, flags byte, count int, per lane length int, name
  * MOVE_WISHES topicId uuid, partition int          -> targetBrokerId int
  * LANE_CHANGES topicId uuid                        -> a long 0; the topic was made with another WAL lane

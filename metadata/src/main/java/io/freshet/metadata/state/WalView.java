@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.state;
 
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.record.OpenWalRecord;
+import io.freshet.metadata.record.PlaceWalRecord;
 import io.freshet.metadata.record.RetireWalRecord;
 import io.freshet.metadata.record.SealWalRecord;
 import io.freshet.metadata.record.TrimWalRecord;
@@ -36,10 +38,14 @@ public final class WalView {
         return found;
     }
 
-    /** Whether this WAL, or a newer one of the same broker id, was retired. */
+    /** Whether this WAL, or a newer one of the same broker id and lane, was retired. */
     public boolean isBelowRetired(int brokerId, long brokerEpoch) {
-        byte[] value = rows.get(Table.WAL_FLOORS, Rows.key(brokerId));
+        byte[] value = rows.get(Table.WAL_FLOORS, floorKey(brokerId, brokerEpoch));
         return value != null && brokerEpoch <= Rows.decodeId(value);
+    }
+
+    private static byte[] floorKey(int brokerId, long walEpoch) {
+        return WalEpochs.isExpress(walEpoch) ? Rows.key(brokerId, WalEpochs.express(0)) : Rows.key(brokerId);
     }
 
     /** The streams' ends that a seal recorded; empty if the WAL is not sealed. */
@@ -68,10 +74,19 @@ public final class WalView {
         }
     }
 
+    void apply(PlaceWalRecord placed) {
+        WalState wal = wal(placed.brokerId(), placed.brokerEpoch());
+        if (wal != null && placed.placement().version() > wal.placement().version()) {
+            put(new WalState(
+                    wal.brokerId(), wal.brokerEpoch(), wal.startSlot(), wal.sealedEndSlot(), placed.placement()));
+        }
+    }
+
     void apply(TrimWalRecord trim) {
         WalState wal = wal(trim.brokerId(), trim.brokerEpoch());
         if (wal != null && trim.startSlot() > wal.startSlot()) {
-            put(new WalState(wal.brokerId(), wal.brokerEpoch(), trim.startSlot(), wal.sealedEndSlot()));
+            put(new WalState(
+                    wal.brokerId(), wal.brokerEpoch(), trim.startSlot(), wal.sealedEndSlot(), wal.placement()));
         }
     }
 
@@ -81,7 +96,7 @@ public final class WalView {
         if (wal == null || wal.isSealed()) {
             return;
         }
-        put(new WalState(wal.brokerId(), wal.brokerEpoch(), wal.startSlot(), seal.endSlot()));
+        put(new WalState(wal.brokerId(), wal.brokerEpoch(), wal.startSlot(), seal.endSlot(), wal.placement()));
         for (Map.Entry<Long, Long> end : seal.streamEnds().entrySet()) {
             rows.put(
                     Table.WAL_ENDS,
@@ -98,14 +113,11 @@ public final class WalView {
         }
         rows.delete(Table.WALS, Rows.key(brokerId, brokerEpoch));
         if (!isBelowRetired(brokerId, brokerEpoch)) {
-            rows.put(Table.WAL_FLOORS, Rows.key(brokerId), Rows.encodeId(brokerEpoch));
+            rows.put(Table.WAL_FLOORS, floorKey(brokerId, brokerEpoch), Rows.encodeId(brokerEpoch));
         }
     }
 
     private void put(WalState wal) {
-        rows.put(
-                Table.WALS,
-                Rows.key(wal.brokerId(), wal.brokerEpoch()),
-                Rows.encodeWal(wal.startSlot(), wal.sealedEndSlot()));
+        rows.put(Table.WALS, Rows.key(wal.brokerId(), wal.brokerEpoch()), Rows.encodeWal(wal));
     }
 }

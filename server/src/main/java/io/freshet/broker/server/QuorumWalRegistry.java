@@ -2,6 +2,7 @@
 package io.freshet.broker.server;
 
 import io.freshet.common.stream.IdRange;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.MetadataNode;
@@ -29,6 +30,11 @@ public record QuorumWalRegistry(MetadataNode node) implements WalRegistry {
     @Override
     public CompletableFuture<Void> open(int brokerId, long brokerEpoch) {
         return node.controller().openWal(brokerId, brokerEpoch);
+    }
+
+    @Override
+    public CompletableFuture<Void> place(int brokerId, long walEpoch, WalPlacement placement) {
+        return node.controller().placeWal(brokerId, walEpoch, placement);
     }
 
     @Override

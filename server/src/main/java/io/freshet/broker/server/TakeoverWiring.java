@@ -15,6 +15,7 @@ import io.freshet.wal.s3.SlotFormat;
 import io.freshet.wal.s3.WalReclaim;
 import io.freshet.wal.s3.WalRegistry;
 import io.freshet.wal.s3.WalSealer;
+import io.freshet.wal.s3.WalStores;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
@@ -27,6 +28,7 @@ final class TakeoverWiring {
 
     private final ServerConfig config;
     private final ObjectStore store;
+    private final WalStores stores;
     private final MetadataNode metadata;
     private final QuorumWals wals;
     private final WalRegistry registry;
@@ -36,6 +38,7 @@ final class TakeoverWiring {
     TakeoverWiring(ServerConfig config, Runtime runtime, ObjectStore store, MetadataNode metadata, OpenedParts opened) {
         this.config = config;
         this.store = store;
+        this.stores = WalStores.of(store);
         this.metadata = metadata;
         this.wals = new QuorumWals(metadata);
         this.registry = new QuorumWalRegistry(metadata);
@@ -47,14 +50,14 @@ final class TakeoverWiring {
     }
 
     SealedWals sealedWals() {
-        return new SealedWals(SealedWals.Bounds.DEFAULT, store, wals, registry, format, services);
+        return new SealedWals(SealedWals.Bounds.DEFAULT, stores, wals, registry, format, services);
     }
 
     /** Begins to look after the WALs of the dead, and after the sealed ones. */
     void start(long brokerEpoch, WalDevices devices, OpenedParts opened) {
         WalSealer sealer = opened.add(
                 "WAL sealer",
-                new WalSealer(WalSealer.Config.of(config.nodeId()), wals, wals, store, registry, format, services));
+                new WalSealer(WalSealer.Config.of(config.nodeId()), wals, wals, stores, registry, format, services));
         metadata.addListener((delta, image) -> {
             if (delta.clusterDelta() != null) {
                 sealer.look();
@@ -70,7 +73,8 @@ final class TakeoverWiring {
                             brokerId -> config.walPathOf(brokerId).orElseThrow()));
         }
         WalReclaim.Parts parts = new WalReclaim.Parts(
-                store,
+                stores,
+                format,
                 wals,
                 registry,
                 this::committedEnd,

@@ -170,7 +170,7 @@ public final class Uploader implements AutoCloseable {
             return true;
         }
         long ageNanos = parts.storage().clock().nanoTime() - pendingSinceNanos;
-        if (pending > 0 && ageNanos >= parts.config().uploadAgeMs() * 1_000_000L) {
+        if (pending > 0 && ageNanos >= maxAgeMs() * 1_000_000L) {
             return true;
         }
         boolean idle = freeRounds == parts.config().uploadsInFlight();
@@ -179,6 +179,14 @@ public final class Uploader implements AutoCloseable {
         }
         double load = parts.lanes().load();
         return load >= VERY_LOW_SPACE || (load >= LOW_SPACE && pending >= objectBytes / 8);
+    }
+
+    private long maxAgeMs() {
+        long ageMs = parts.config().uploadAgeMs();
+        for (WalLane lane : parts.lanes().all()) {
+            ageMs = Math.min(ageMs, lane.wal().maxUploadAgeMs());
+        }
+        return ageMs;
     }
 
     /** The runs are taken: the next round may take its own. Completes when this one is committed and the lanes are trimmed. */

@@ -14,6 +14,7 @@ import io.freshet.wal.s3.SealedWals;
 import io.freshet.wal.s3.WalReclaim;
 import io.freshet.wal.s3.WalRegistry;
 import io.freshet.wal.s3.WalSealer;
+import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -137,8 +138,8 @@ public final class TakeoverCluster {
 
         void open() {
             S3Wal wal = sim.await(lane);
-            SealedWals sealed =
-                    new SealedWals(SealedWals.Bounds.DEFAULT, kill.guard(store), quorum, registry, slots, services);
+            SealedWals sealed = new SealedWals(
+                    SealedWals.Bounds.DEFAULT, WalStores.of(kill.guard(store)), quorum, registry, slots, services);
             storage = StreamStorage.open(
                     config,
                     new StorageParts(
@@ -157,14 +158,15 @@ public final class TakeoverCluster {
                     new WalSealer.Config(id, 250, 1_000, 30_000),
                     quorum,
                     quorum,
-                    kill.guard(store),
+                    WalStores.of(kill.guard(store)),
                     registry,
                     slots,
                     services);
             new WalReclaim(
                     new WalReclaim.Config(1_000, FENCE_RETENTION_MS),
                     new WalReclaim.Parts(
-                            kill.guard(store),
+                            WalStores.of(kill.guard(store)),
+                            slots,
                             quorum,
                             registry,
                             streamId -> metadata.stream(streamId)

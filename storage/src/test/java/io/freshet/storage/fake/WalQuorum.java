@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.IdRange;
 import io.freshet.common.stream.StreamState;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.storage.StreamMetadata;
@@ -140,6 +141,11 @@ public final class WalQuorum implements WalCatalog, WalOwners {
             if (!Objects.equals(epochs.get(brokerId), brokerEpoch) || fenced.contains(brokerId)) {
                 throw new FreshetException(ErrorKind.FENCED, "Broker " + brokerId + " has another epoch now");
             }
+        }
+
+        @Override
+        public CompletableFuture<Void> place(int brokerId, long walEpoch, WalPlacement placement) {
+            throw new UnsupportedOperationException("These tests use only the cluster's object store");
         }
 
         @Override

@@ -34,6 +34,11 @@ public class ForwardingWal implements WriteAheadLog {
     }
 
     @Override
+    public long maxUploadAgeMs() {
+        return real.maxUploadAgeMs();
+    }
+
+    @Override
     public int slotSizeBytes(long lsn) {
         return real.slotSizeBytes(lsn);
     }

@@ -23,6 +23,7 @@ import io.freshet.wal.s3.S3WalConfig;
 import io.freshet.wal.s3.S3WalServices;
 import io.freshet.wal.s3.SealedWals;
 import io.freshet.wal.s3.SlotFormat;
+import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -230,7 +231,7 @@ public final class ProcessStorage {
     private SealedWals sealedWals() {
         return new SealedWals(
                 new SealedWals.Bounds(READ_AHEAD_SLOTS, 64_000),
-                objects,
+                WalStores.of(objects),
                 world.sabotage.catalog(ports.catalog()),
                 ports.wals(),
                 slotFormat(),

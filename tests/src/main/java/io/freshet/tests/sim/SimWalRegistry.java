@@ -2,6 +2,7 @@
 package io.freshet.tests.sim;
 
 import io.freshet.common.stream.IdRange;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.ClusterController;
@@ -28,6 +29,11 @@ record SimWalRegistry(SimFollower follower) implements WalRegistry {
     @Override
     public CompletableFuture<Void> open(int brokerId, long brokerEpoch) {
         return follower.send("open WAL", true, controller -> controller.openWal(brokerId, brokerEpoch));
+    }
+
+    @Override
+    public CompletableFuture<Void> place(int brokerId, long walEpoch, WalPlacement placement) {
+        return follower.send("place WAL", true, controller -> controller.placeWal(brokerId, walEpoch, placement));
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.freshet.tests.sim;
 import io.freshet.common.stream.StreamState;
 import io.freshet.wal.s3.WalReclaim;
 import io.freshet.wal.s3.WalSealer;
+import io.freshet.wal.s3.WalStores;
 import java.util.OptionalLong;
 
 /** What a broker does with S3 WALs that others wrote: ends those of the dead, and frees the sealed ones. */
@@ -19,14 +20,15 @@ public final class WalUpkeep implements AutoCloseable {
                 WalSealer.Config.of(brokerId),
                 ports.catalog(),
                 ports.catalog(),
-                storage.objects(),
+                WalStores.of(storage.objects()),
                 ports.wals(),
                 storage.slotFormat(),
                 storage.slotServices());
         this.reclaim = new WalReclaim(
                 new WalReclaim.Config(RECLAIM_PERIOD_MS, World.FENCE_RETENTION_MS),
                 new WalReclaim.Parts(
-                        storage.objects(),
+                        WalStores.of(storage.objects()),
+                        storage.slotFormat(),
                         ports.catalog(),
                         ports.wals(),
                         streamId -> committedEnd(ports, streamId),

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
  */
 final class LaneRetries {
     private static final Backoff BACKOFF = new Backoff(100, 5_000);
+    private static final int READS_OF_DAMAGED_OBJECT = 4;
 
     private final SerialTasks tasks;
     private final Scheduler scheduler;
@@ -47,6 +48,19 @@ final class LaneRetries {
                 throw error;
             }
             later(failures, retry);
+        });
+    }
+
+    /** As {@link #repeat}, for a call that verifies what it reads: damage in transit is more likely than damage at rest. */
+    <T> CompletableFuture<T> verified(int maxTries, Supplier<CompletableFuture<T>> call) {
+        return RetryLoop.run(call, tasks::execute, (error, failures, retry) -> {
+            if (error.kind() == ErrorKind.CORRUPT && failures < READS_OF_DAMAGED_OBJECT) {
+                retry.run();
+            } else if (isPassing(error.kind()) && failures < maxTries) {
+                later(failures, retry);
+            } else {
+                throw error;
+            }
         });
     }
 

@@ -3,20 +3,27 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.WriteAheadLog;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.LongAdder;
 import org.jctools.queues.MpscUnboundedArrayQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The S3 lane: batches of many streams' entries become numbered objects, slots, each put once with put-if-absent under {@code
  * wal/<broker>/<epoch>/<slot>}. Several slots are on their way at a time; entries are acknowledged strictly in slot order. An idle
  * lane sends nothing. When batches close stands at {@link BatchPacer}, how a slot survives lost answers and slow puts at {@link
  * SlotWrite}, why a taken-over owner cannot acknowledge anything at {@link S3WalRecovery}.
+ *
+ * <p>An express WAL puts each slot into three stores, and two copies make it durable. See {@link StoreWatch} and {@link ExpressEnd}.
  *
  * <p>An LSN is the number of a slot. All entries of a slot share it.
  *
@@ -29,6 +36,12 @@ import org.jctools.queues.MpscUnboundedArrayQueue;
 public final class S3Wal implements WriteAheadLog {
     private static final int QUEUE_CHUNK = 1024;
 
+    /** A takeover reads every slot that has not been trimmed, so their number determines the failover time of a fast WAL. */
+    private static final int SLOTS_BEFORE_UPLOAD = 256;
+
+    private static final long URGENT_UPLOAD_AGE_MS = 1_000;
+    private static final long END_NOTE_TIMEOUT_MS = 2_000;
+
     private final S3WalConfig config;
     private final SerialTasks tasks;
     private final MpscUnboundedArrayQueue<WalEntry> entries = new MpscUnboundedArrayQueue<>(QUEUE_CHUNK);
@@ -37,37 +50,54 @@ public final class S3Wal implements WriteAheadLog {
     private final SlotTrimmer trimmer;
     private final SlotLane lane;
 
+    private final WalStores stores;
+    private final LaneRetries retries;
+    private final boolean isInMainStore;
+    private final @Nullable StoreWatch watch;
+
     private S3Wal(
             S3WalConfig config,
-            ObjectStore store,
+            WalStores stores,
             WalRegistry registry,
             SlotFormat format,
             S3WalServices services,
             SerialTasks tasks,
-            FenceWatch.Proof opened) {
+            WalOpening.Opened opened) {
         this.config = config;
+        this.stores = stores;
         this.tasks = tasks;
-        this.metrics = new S3WalMetrics(services.meters());
-        LaneRetries retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
-        SlotDeletions deletions = new SlotDeletions(store, tasks, retries);
+        this.metrics = new S3WalMetrics(services.meters(), WalEpochs.lane(config.brokerEpoch()));
+        this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
+        this.isInMainStore = opened.placement().isMain();
+        SlotTargets targets = SlotTargets.of(stores, opened.placement(), tasks, retries);
         this.trimmer = new SlotTrimmer(
-                registry, retries, deletions, new WalKey(config.brokerId(), config.brokerEpoch()), this::fail);
+                registry, retries, targets, new WalKey(config.brokerId(), config.brokerEpoch()), this::fail);
         SlotWrite.Context slots = new SlotWrite.Context(
-                store,
+                targets,
                 format,
                 tasks,
                 retries,
                 services,
-                new PutLatency(),
                 metrics,
                 config.flight().minHedgeDelayMs());
-        this.lane = new SlotLane(
-                new SlotLane.Parts(config, registry, format, slots, services, trimmer, deletions),
-                entries,
-                pendingBytes,
-                opened);
+        SlotLane.Parts parts = new SlotLane.Parts(config, registry, format, slots, services, trimmer);
+        this.lane = new SlotLane(parts, entries, pendingBytes, opened.proof());
+        this.watch = WalEpochs.isExpress(config.brokerEpoch())
+                ? new StoreWatch(parts, stores, opened.placement(), lane)
+                : null;
+        if (watch != null) {
+            watch.start();
+            metrics.gauge(
+                    "stores.available", "Stores that receive copies of slots", watch, StoreWatch::availableStores);
+        }
         registerGauges();
         tasks.setRound(lane::round);
+    }
+
+    /** Opens a WAL in the cluster's object store, in a process that can reach no other store. */
+    public static CompletableFuture<S3Wal> open(
+            S3WalConfig config, ObjectStore store, WalRegistry registry, SlotFormat format, S3WalServices services) {
+        return open(config, WalStores.of(store), List.of(), registry, format, services);
     }
 
     /**
@@ -75,35 +105,38 @@ public final class S3Wal implements WriteAheadLog {
      * whose LSNs begin at 0. What the earlier ones hold stays for {@link SealedWals}, until {@link WalReclaim} frees them. Never
      * blocks.
      *
+     * @param uris the stores of the slots: none for the cluster's object store, one, or three if the epoch is that of an express WAL
      * @return fails with CORRUPT if acknowledged records are damaged or missing; UNAVAILABLE if store or quorum do not answer for
-     *     long; FENCED if a newer registration of this broker exists; INVALID if this registration has opened its WAL before
+     *     long; FENCED if a newer registration of this broker exists; INVALID if this registration has opened its WAL before, or a store is unsuitable
      */
     public static CompletableFuture<S3Wal> open(
-            S3WalConfig config, ObjectStore store, WalRegistry registry, SlotFormat format, S3WalServices services) {
+            S3WalConfig config,
+            WalStores stores,
+            List<String> uris,
+            WalRegistry registry,
+            SlotFormat format,
+            S3WalServices services) {
+        boolean isExpress = WalEpochs.isExpress(config.brokerEpoch());
+        if (isExpress ? uris.size() != WalPlacement.EXPRESS_STORES : uris.size() > 1) {
+            throw new IllegalArgumentException("The " + WalEpochs.describe(config.brokerId(), config.brokerEpoch())
+                    + " cannot have " + uris.size() + " stores");
+        }
         SerialTasks tasks = new SerialTasks(services.executor());
-        return new WalOpening(config, store, registry, format, tasks, services)
-                .run()
-                .thenApplyAsync(opened -> new S3Wal(config, store, registry, format, services, tasks, opened), tasks);
+        return new WalOpening(config, stores, registry, format, tasks, services)
+                .run(uris)
+                .thenApplyAsync(opened -> new S3Wal(config, stores, registry, format, services, tasks, opened), tasks);
     }
 
     private void registerGauges() {
-        metrics.gauge("freshet.wal.s3.inflight", "Slots in flight to the object store", lane, SlotLane::slotsInFlight);
-        metrics.gauge("freshet.wal.s3.used", "Bytes of slots that have not been trimmed", this, S3Wal::usedBytes);
+        metrics.gauge("inflight", "Slots in flight to the object store", lane, SlotLane::slotsInFlight);
+        metrics.gauge("used", "Bytes of slots that have not been trimmed", this, S3Wal::usedBytes);
+        metrics.gauge("pending", "Payload bytes that were appended but are not yet durable", this, S3Wal::pendingBytes);
         metrics.gauge(
-                "freshet.wal.s3.pending",
-                "Payload bytes that were appended but are not yet durable",
-                this,
-                S3Wal::pendingBytes);
-        metrics.gauge(
-                "freshet.wal.s3.stalled",
+                "stalled",
                 "1 while a slot cannot be written to the object store",
-                lane,
-                waiting -> waiting.stalledBy() == null ? 0 : 1);
-        metrics.gauge(
-                "freshet.wal.s3.failed",
-                "1 if the S3 WAL has been fenced",
-                lane,
-                stopped -> stopped.failure() == null ? 0 : 1);
+                this,
+                waiting -> waiting.stalledBy().isPresent() ? 1 : 0);
+        metrics.gauge("failed", "1 if the WAL has been fenced", lane, stopped -> stopped.failure() == null ? 0 : 1);
     }
 
     private void fail(FreshetException cause) {
@@ -171,7 +204,21 @@ public final class S3Wal implements WriteAheadLog {
         return trimmer.sizeBytes(lsn);
     }
 
-    /** The registration that writes this WAL. */
+    /** Uploads are urgent when many slots would slow down a takeover, or when slots have lost their spare copy. */
+    @Override
+    public long maxUploadAgeMs() {
+        long slots = endLsn() - startLsn();
+        boolean isDegraded = watch != null && watch.availableStores() < WalPlacement.EXPRESS_STORES;
+        boolean isUrgent = (isDegraded && slots > 0) || (!isInMainStore && slots >= SLOTS_BEFORE_UPLOAD);
+        return isUrgent ? URGENT_UPLOAD_AGE_MS : Long.MAX_VALUE;
+    }
+
+    /** The three stores of an express WAL; empty for other WALs. */
+    public List<StoreStatus> stores() {
+        return watch == null ? List.of() : watch.statuses();
+    }
+
+    /** The registration that writes this WAL, and the lane: see {@link WalEpochs}. */
     public long brokerEpoch() {
         return config.brokerEpoch();
     }
@@ -199,7 +246,8 @@ public final class S3Wal implements WriteAheadLog {
 
     /** Why the store does not take slots at present; empty when the last put succeeded. */
     public Optional<FreshetException> stalledBy() {
-        return Optional.ofNullable(lane.stalledBy());
+        Optional<FreshetException> outage = watch == null ? Optional.empty() : watch.outage();
+        return outage.or(() -> Optional.ofNullable(lane.stalledBy()));
     }
 
     /**
@@ -208,11 +256,31 @@ public final class S3Wal implements WriteAheadLog {
      */
     public CompletableFuture<Void> shutdown() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        tasks.execute(() -> lane.shutdown(config.flight().closeTimeoutMs()).whenComplete((ended, error) -> {
-            metrics.close();
-            done.complete(null);
-        }));
+        tasks.execute(() -> lane.shutdown(config.flight().closeTimeoutMs())
+                .thenCompose(ended -> noteEnd())
+                .whenComplete((ended, error) -> {
+                    metrics.close();
+                    done.complete(null);
+                }));
         return done;
+    }
+
+    /**
+     * An owner that will acknowledge nothing more needs no fence. It writes the end of an express WAL itself, so that a WAL whose
+     * records were all uploaded can be sealed without its stores. If this fails, the WAL is taken over like that of a failed broker.
+     */
+    private CompletableFuture<Void> noteEnd() {
+        if (watch == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> noted = new CompletableFuture<>();
+        Scheduler.Cancellable timeout = retries.after(END_NOTE_TIMEOUT_MS, () -> noted.complete(null));
+        retries.repeat(1, () -> WalNotes.proposeEnd(stores.main(), config.brokerId(), config.brokerEpoch(), endLsn()))
+                .whenComplete((end, error) -> {
+                    timeout.cancel();
+                    noted.complete(null);
+                });
+        return noted;
     }
 
     /** {@inheritDoc} Must not be called on the lane's executor. */

@@ -8,7 +8,7 @@ import io.freshet.common.FreshetException;
  * Settings of one S3 lane.
  *
  * @param brokerId the owner
- * @param brokerEpoch this registration of the owner; each opening needs a new one
+ * @param brokerEpoch this registration of the owner, and the lane ({@link WalEpochs}); each opening needs a new registration
  * @param batching when a slot is written
  * @param flight what may be on its way to the store at a time
  * @param capacityBytes slot bytes that may be untrimmed; the lane only reports it ({@link S3Wal#usedBytes()}), its callers bound
@@ -90,6 +90,9 @@ public record S3WalConfig(
         /** A slot each 250 ms is 4 a second: 344 for each GiB at 12.5 MB/s. */
         public static final Batching DEFAULT = new Batching(8 << 20, 5, 250, 100, 4, 8);
 
+        /** For stores that respond within a few milliseconds: a slot every 20 ms under steady load. */
+        public static final Batching FAST = new Batching(4 << 20, 2, 20, 20, 50, 8);
+
         /** With a budget that is not strict. */
         public Batching(
                 int maxBytes, int minAgeMs, int maxAgeMs, int latencyTargetMs, double putsPerSecond, int putBurst) {
@@ -131,6 +134,9 @@ public record S3WalConfig(
         static final int MOST_SLOTS = 1000;
 
         public static final Flight DEFAULT = new Flight(8, 64L << 20, 50, 128 << 20, 4, 30_000);
+
+        /** For stores that respond within a few milliseconds. */
+        public static final Flight FAST = new Flight(16, 64L << 20, 15, 128 << 20, 32, 30_000);
 
         public Flight {
             require(

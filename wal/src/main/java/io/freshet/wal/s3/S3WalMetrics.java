@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
-/** The {@code freshet.wal.s3.*} meters of one lane; taken out of the registry on close. */
+/** The {@code freshet.wal.s3.*} or {@code freshet.wal.express.*} meters of one lane; taken out of the registry on close. */
 final class S3WalMetrics implements AutoCloseable {
     private final MeterRegistry meters;
+    private final String prefix;
     private final List<Meter> registered = new ArrayList<>();
     private final Counter puts;
     private final Counter bytes;
@@ -27,21 +28,22 @@ final class S3WalMetrics implements AutoCloseable {
     private final Timer age;
     private final Timer latency;
 
-    S3WalMetrics(MeterRegistry meters) {
+    S3WalMetrics(MeterRegistry meters, String lane) {
+        this.prefix = "freshet.wal." + lane + ".";
         this.meters = meters;
-        puts = counter("freshet.wal.s3.puts", "PUT requests for slots, including hedged requests and retries");
-        bytes = counter("freshet.wal.s3.bytes", "Bytes of slots made durable");
-        hedges = counter("freshet.wal.s3.hedges", "Hedged PUT requests, sent because the first request was slow");
-        retries = counter("freshet.wal.s3.retries", "PUT requests retried after a failure");
-        readBacks = counter("freshet.wal.s3.readbacks", "Slots read back to determine their writer");
-        records = counter("freshet.wal.s3.records", "Entries made durable");
-        slotBytes = DistributionSummary.builder("freshet.wal.s3.slot")
+        puts = counter(prefix + "puts", "PUT requests for slots, including hedged requests and retries");
+        bytes = counter(prefix + "bytes", "Bytes of slots made durable");
+        hedges = counter(prefix + "hedges", "Hedged PUT requests, sent because the first request was slow");
+        retries = counter(prefix + "retries", "PUT requests retried after a failure");
+        readBacks = counter(prefix + "readbacks", "Slots read back to determine their writer");
+        records = counter(prefix + "records", "Entries made durable");
+        slotBytes = DistributionSummary.builder(prefix + "slot")
                 .description("Bytes of one slot")
                 .baseUnit("bytes")
                 .register(meters);
-        putTime = timer("freshet.wal.s3.put", "Latency of a successful PUT request");
-        age = timer("freshet.wal.s3.age", "Age of a batch when it was closed");
-        latency = timer("freshet.wal.s3.latency", "Time from a batch's first entry to its acknowledgment");
+        putTime = timer(prefix + "put", "Latency of a successful PUT request");
+        age = timer(prefix + "age", "Age of a batch when it was closed");
+        latency = timer(prefix + "latency", "Time from a batch's first entry to its acknowledgment");
         registered.addAll(List.of(puts, bytes, hedges, retries, readBacks, records, slotBytes, putTime, age, latency));
     }
 
@@ -57,8 +59,9 @@ final class S3WalMetrics implements AutoCloseable {
     }
 
     <T> void gauge(String name, String description, T source, ToDoubleFunction<T> value) {
-        registered.add(
-                Gauge.builder(name, source, value).description(description).register(meters));
+        registered.add(Gauge.builder(prefix + name, source, value)
+                .description(description)
+                .register(meters));
     }
 
     void put() {

@@ -2,10 +2,11 @@
 package io.freshet.wal.s3;
 
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
-import io.freshet.objectstore.ObjectStore;
 import io.freshet.wal.s3.SlotReads.Content;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -20,20 +21,20 @@ import org.slf4j.LoggerFactory;
  * <i>f</i> counts; slot <i>f</i> and all behind it can never be acknowledged, since the owner's put of <i>f</i> is refused however
  * late it arrives. If a slot that was empty turns out to exist when the fence is put, it came first: it counts, and the next empty
  * one is tried. The first fence in slot order is the end, whoever laid it, so that two recoverers, or one after a crash, agree.
- * How a slot that was lost is told from the end stands at {@link WalEnd}.
+ * How a slot that was lost is told from the end stands at {@link WalEnd}. {@link ExpressEnd} has the argument for an express WAL.
  */
 public final class S3WalRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(S3WalRecovery.class);
     private static final int TRIES = 10;
 
+    private final int writerId;
     private final int readAheadSlots;
-    private final ObjectStore store;
+    private final WalStores stores;
+    private final Clock clock;
     private final WalRegistry registry;
     private final SlotFormat format;
     private final SerialTasks tasks;
     private final LaneRetries retries;
-    private final SlotListing listing;
-    private final WalEnd end;
 
     /**
      * @param writerId broker that recovers; it signs the fences
@@ -42,29 +43,29 @@ public final class S3WalRecovery {
     public S3WalRecovery(
             int writerId,
             int readAheadSlots,
-            ObjectStore store,
+            WalStores stores,
             WalRegistry registry,
             SlotFormat format,
             S3WalServices services) {
-        this(writerId, readAheadSlots, store, registry, format, new SerialTasks(services.executor()), services);
+        this(writerId, readAheadSlots, stores, registry, format, new SerialTasks(services.executor()), services);
     }
 
     S3WalRecovery(
             int writerId,
             int readAheadSlots,
-            ObjectStore store,
+            WalStores stores,
             WalRegistry registry,
             SlotFormat format,
             SerialTasks tasks,
             S3WalServices services) {
         this.readAheadSlots = readAheadSlots;
-        this.store = store;
+        this.writerId = writerId;
+        this.stores = stores;
+        this.clock = services.clock();
         this.registry = registry;
         this.format = format;
         this.tasks = tasks;
         this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
-        this.listing = new SlotListing(store, retries);
-        this.end = new WalEnd(writerId, store, registry, format, tasks, retries);
     }
 
     /**
@@ -78,15 +79,48 @@ public final class S3WalRecovery {
         if (wal.isSealed()) {
             return CompletableFuture.completedFuture(null);
         }
-        return listing.list(wal.brokerId(), wal.brokerEpoch(), wal.startSlot())
-                .thenCompose(slots -> end.find(wal, slots).thenCompose(endSlot -> read(wal, slots, endSlot)))
-                .thenCompose(content -> seal(wal, content))
+        return CompletableFuture.completedFuture(wal)
+                .thenComposeAsync(open -> open.placement().isMain() ? sealSingle(open) : sealPlaced(open), tasks)
                 .exceptionallyCompose(error -> unlessSealed(wal, FreshetException.of(error)));
     }
 
+    /** The owner may have changed the start or the marks after the caller read them, until it was fenced. */
+    private CompletableFuture<Void> sealPlaced(WalState seen) {
+        return retries.repeat(TRIES, () -> registry.refreshed(seen.brokerId(), seen.brokerEpoch()))
+                .thenCompose(present -> present.filter(wal -> !wal.isSealed())
+                        .map(wal -> wal.isExpress() ? sealExpress(wal) : sealInOwnStore(wal))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
+    }
+
+    private CompletableFuture<Void> sealSingle(WalState wal) {
+        SingleStoreSlots source = new SingleStoreSlots(wal, stores, retries);
+        return source.sizes(Long.MAX_VALUE)
+                .thenCompose(slots -> new WalEnd(writerId, source, registry, format, tasks, retries)
+                        .find(wal, slots)
+                        .thenCompose(endSlot -> read(wal, source, slots, endSlot)))
+                .thenCompose(content -> source.verifyMark().thenCompose(verified -> seal(wal, content)));
+    }
+
+    /** An end in the cluster's object store lets an operator give up a store that is gone. */
+    private CompletableFuture<Void> sealInOwnStore(WalState wal) {
+        return retries.verified(TRIES, () -> WalNotes.readEnd(stores.main(), wal.brokerId(), wal.brokerEpoch()))
+                .thenCompose(end -> end.isPresent() && end.getAsLong() <= wal.startSlot()
+                        ? seal(wal, new Content(wal.startSlot(), Map.of(), 0))
+                        : sealSingle(wal));
+    }
+
+    private CompletableFuture<Void> sealExpress(WalState wal) {
+        ExpressSlots slots = new ExpressSlots(wal, stores, format, retries);
+        return new ExpressEnd(new ExpressEnd.Parts(writerId, stores, registry, retries, clock), wal, slots)
+                .find()
+                .thenCompose(endSlot -> read(wal, slots, slots.knownSizes(endSlot), endSlot))
+                .thenCompose(content -> seal(wal, content));
+    }
+
     /** Every slot is verified; the seal says where the streams in them end. */
-    private CompletableFuture<Content> read(WalState wal, NavigableMap<Long, Long> slots, long endSlot) {
-        return new SlotReads(store, format, tasks, retries, readAheadSlots)
+    private CompletableFuture<Content> read(
+            WalState wal, SlotSource source, NavigableMap<Long, Long> slots, long endSlot) {
+        return new SlotReads(source, format, tasks, readAheadSlots)
                 .read(wal, slots, endSlot, (lsn, streamId, leaderEpoch, baseOffset, endOffset, payload) -> {});
     }
 
@@ -94,9 +128,8 @@ public final class S3WalRecovery {
         WalSeal seal = new WalSeal(wal.brokerId(), wal.brokerEpoch(), content.endSlot(), content.streamEnds());
         return retries.repeat(TRIES, () -> registry.seal(seal))
                 .thenRun(() -> LOG.info(
-                        "Sealed the S3 WAL of broker {} epoch {}: slots {} to {}, {} records",
-                        wal.brokerId(),
-                        wal.brokerEpoch(),
+                        "Sealed {}: slots {} to {}, {} records",
+                        WalKey.of(wal),
                         wal.startSlot(),
                         content.endSlot(),
                         content.recordCount()));

@@ -6,7 +6,6 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
-import io.freshet.objectstore.ObjectStore;
 import io.micrometer.core.instrument.Counter;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -34,13 +33,12 @@ public final class SealedWals {
     private static final int PASSES = 2;
 
     private final Bounds bounds;
-    private final ObjectStore store;
+    private final WalStores stores;
     private final WalCatalog catalog;
     private final WalRegistry registry;
     private final SlotFormat format;
     private final SerialTasks tasks;
     private final LaneRetries retries;
-    private final SlotListing listing;
     private final S3WalServices services;
     private final WalSeals seals;
     private final Counter slotsRead;
@@ -55,7 +53,7 @@ public final class SealedWals {
      * @param readAheadBytes their bytes, of all passes together; a single slot may be larger
      */
     public record Bounds(int readAheadSlots, long readAheadBytes) {
-        public static final Bounds DEFAULT = new Bounds(16, 64L << 20);
+        public static final Bounds DEFAULT = new Bounds(32, 64L << 20);
     }
 
     /**
@@ -74,12 +72,14 @@ public final class SealedWals {
     private record Request(
             long streamId, long fromOffset, long endOffset, Reader reader, CompletableFuture<Void> done) {}
 
+    private record Listed(SlotSource slots, NavigableMap<Long, Long> sizes) {}
+
     /** One WAL, its requests, and what is known of its slots. */
     private static final class Source {
         private final WalKey key;
         private final SlotDirectory directory = new SlotDirectory();
         private List<Request> waiting = new ArrayList<>();
-        private @Nullable NavigableMap<Long, Long> sizes;
+        private @Nullable Listed listed;
         private boolean isBusy;
         private long firstAtNs;
         private long lastAtNs;
@@ -91,20 +91,19 @@ public final class SealedWals {
 
     public SealedWals(
             Bounds bounds,
-            ObjectStore store,
+            WalStores stores,
             WalCatalog catalog,
             WalRegistry registry,
             SlotFormat format,
             S3WalServices services) {
         this.bounds = bounds;
-        this.store = store;
+        this.stores = stores;
         this.catalog = catalog;
         this.registry = registry;
         this.format = format;
         this.services = services;
         this.tasks = new SerialTasks(services.executor());
         this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
-        this.listing = new SlotListing(store, retries);
         this.seals = new WalSeals(catalog);
         this.slotsRead = services.meters().counter("freshet.wal.s3.sealed.slots.read");
     }
@@ -174,7 +173,7 @@ public final class SealedWals {
         if (error == null) {
             pass.completeAll();
         } else {
-            source.sizes = null; // a slot that is missing may have been restored by the next pass
+            source.listed = null; // a slot that is missing may have been restored by the next pass
             failed(source.key, pass, FreshetException.of(error));
         }
         if (!source.waiting.isEmpty()) {
@@ -208,6 +207,11 @@ public final class SealedWals {
                 .findFirst();
     }
 
+    private CompletableFuture<Listed> list(WalState wal) {
+        SlotSource slots = SlotSource.of(wal, stores, format, retries);
+        return slots.sizes(wal.sealedEndSlot()).thenApply(sizes -> new Listed(slots, sizes));
+    }
+
     private static FreshetException freed(WalKey key) {
         return new FreshetException(
                 ErrorKind.MISSING, "All records of " + key + " have been uploaded to objects; reload the manifest");
@@ -230,15 +234,12 @@ public final class SealedWals {
             }
             source.waiting = new ArrayList<>();
             WalState wal = state(source.key).orElseThrow(() -> freed(source.key));
-            NavigableMap<Long, Long> sizes = source.sizes;
-            CompletableFuture<NavigableMap<Long, Long>> listed = sizes != null
-                    ? CompletableFuture.completedFuture(sizes)
-                    : listing.list(wal.brokerId(), wal.brokerEpoch(), wal.startSlot());
-            return listed.thenCompose(found -> {
-                source.sizes = found;
+            Listed known = source.listed;
+            return (known != null ? CompletableFuture.completedFuture(known) : list(wal)).thenCompose(found -> {
+                source.listed = found;
                 SlotReads reads = new SlotReads(
-                        store, format, tasks, retries, bounds.readAheadSlots(), bounds.readAheadBytes() / PASSES);
-                return reads.read(wal, found, wal.sealedEndSlot(), this::isWanted, this::visit)
+                        found.slots, format, tasks, bounds.readAheadSlots(), bounds.readAheadBytes() / PASSES);
+                return reads.read(wal, found.sizes, wal.sealedEndSlot(), this::isWanted, this::visit)
                         .thenAccept(done -> slotEnded());
             });
         }

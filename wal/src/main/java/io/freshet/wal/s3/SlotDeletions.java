@@ -24,6 +24,9 @@ final class SlotDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(SlotDeletions.class);
     private static final int MAX_KEYS = 1000;
 
+    /** While a store is unavailable, further slots are left to the orphan sweep. */
+    private static final int MAX_QUEUED_KEYS = 100_000;
+
     private final ObjectStore store;
     private final SerialTasks tasks;
     private final LaneRetries retries;
@@ -41,7 +44,7 @@ final class SlotDeletions {
     }
 
     void add(int brokerId, long brokerEpoch, long fromSlot, long endSlot) {
-        for (long slot = fromSlot; slot < endSlot; slot++) {
+        for (long slot = fromSlot; slot < endSlot && queue.size() < MAX_QUEUED_KEYS; slot++) {
             String key = SlotWrite.keyOf(new SlotKey(brokerId, brokerEpoch, slot));
             if (busy.contains(key)) {
                 held.add(key);

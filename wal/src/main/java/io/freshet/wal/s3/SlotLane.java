@@ -4,6 +4,7 @@ package io.freshet.wal.s3;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
@@ -58,8 +59,7 @@ final class SlotLane implements SlotWrite.Listener {
             SlotFormat format,
             SlotWrite.Context slots,
             S3WalServices services,
-            SlotTrimmer trimmer,
-            SlotDeletions deletions) {}
+            SlotTrimmer trimmer) {}
 
     /** @param opened when it was known last that nobody had fenced it */
     SlotLane(Parts parts, Queue<WalEntry> entries, LongAdder pendingBytes, FenceWatch.Proof opened) {
@@ -74,6 +74,10 @@ final class SlotLane implements SlotWrite.Listener {
         this.ids = new SlotIds(parts.registry, parts.slots.tasks(), parts.slots.retries(), this::fail);
         this.stallLoggedAtNs = now() - STALL_LOG_PERIOD_NS;
         ids.prepare();
+    }
+
+    private String name() {
+        return WalEpochs.describe(config.brokerId(), config.brokerEpoch());
     }
 
     private long now() {
@@ -117,7 +121,7 @@ final class SlotLane implements SlotWrite.Listener {
                 batch.openedAtNs(),
                 batch.isFull(),
                 inFlight.isEmpty(),
-                parts.slots.latency().medianNs());
+                parts.slots.targets().medianNs());
         return inFlight.isEmpty() && !config.batching().isBudgetStrict()
                 ? Math.min(
                         companyNs,
@@ -194,16 +198,13 @@ final class SlotLane implements SlotWrite.Listener {
 
     @Override
     public void written(SlotWrite slot) {
-        if (slot.isBusy()) {
-            parts.deletions.busy(slot.key());
-        }
         stalledBy = null;
         acknowledge();
     }
 
-    @Override
-    public void quiet(SlotWrite slot) {
-        parts.deletions.quiet(slot.key());
+    /** A store was admitted or revoked. Within a task. */
+    void resumeSlots() {
+        inFlight.forEach(SlotWrite::resume);
     }
 
     /** Completes from the oldest slot on, as far as they are written. */
@@ -227,6 +228,7 @@ final class SlotLane implements SlotWrite.Listener {
 
     private void complete(SlotWrite slot) {
         long lsn = slot.slot();
+        slot.finish();
         parts.trimmer.acknowledged(lsn, slot.sizeBytes());
         List<WalEntry> completed = slot.entries();
         for (int i = 0; i < completed.size(); i++) {
@@ -265,7 +267,7 @@ final class SlotLane implements SlotWrite.Listener {
                     } else {
                         fail(new FreshetException(
                                 ErrorKind.FENCED,
-                                "The S3 WAL of broker " + config.brokerId() + " epoch " + config.brokerEpoch()
+                                "The " + name()
                                         + " was sealed by another process while this broker was inactive; the broker must re-register",
                                 error));
                     }
@@ -284,11 +286,12 @@ final class SlotLane implements SlotWrite.Listener {
         if (nowNs - stallLoggedAtNs >= STALL_LOG_PERIOD_NS) {
             stallLoggedAtNs = nowNs;
             LOG.warn(
-                    "Failed to write slot '{}' after {} rounds of retries ({}); produce requests to the S3"
-                            + " WAL wait until the write succeeds",
+                    "Failed to write slot '{}' after {} rounds of retries ({}); produce requests to the {}"
+                            + " wait until the write succeeds",
                     slot.key(),
                     failures,
-                    cause.getMessage());
+                    cause.getMessage(),
+                    name());
         }
     }
 
@@ -298,11 +301,7 @@ final class SlotLane implements SlotWrite.Listener {
             return;
         }
         failure = cause;
-        LOG.error(
-                "The S3 WAL of broker {} epoch {} stopped: {}",
-                config.brokerId(),
-                config.brokerEpoch(),
-                cause.getMessage());
+        LOG.error("The {} stopped: {}", name(), cause.getMessage());
         disarm();
         parts.trimmer.fail(cause);
         inFlight.forEach(SlotWrite::abandon);
@@ -328,8 +327,7 @@ final class SlotLane implements SlotWrite.Listener {
 
     private FreshetException closed() {
         return new FreshetException(
-                ErrorKind.UNAVAILABLE,
-                "The S3 WAL of broker " + config.brokerId() + " is closed; retry after the broker has restarted");
+                ErrorKind.UNAVAILABLE, "The " + name() + " is closed; retry after the broker has restarted");
     }
 
     private void fail(WalEntry entry, FreshetException cause) {

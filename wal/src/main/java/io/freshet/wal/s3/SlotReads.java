@@ -4,7 +4,6 @@ package io.freshet.wal.s3;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.WalState;
-import io.freshet.objectstore.ObjectStore;
 import io.freshet.wal.WriteAheadLog.RecoveryVisitor;
 import io.freshet.wal.s3.SlotFormat.SlotContent;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
@@ -23,15 +22,14 @@ import org.jspecify.annotations.Nullable;
  * tasks only.
  */
 final class SlotReads {
-    private static final int TRIES = 10;
+
     private static final int READS_OF_DAMAGED_SLOT = 3;
     private static final long READ_AHEAD_BYTES = 64L << 20;
     private static final LongPredicate ALL = slot -> true;
 
-    private final ObjectStore store;
+    private final SlotSource source;
     private final SlotFormat format;
     private final SerialTasks tasks;
-    private final LaneRetries retries;
     private final int readAheadSlots;
     private final long readAheadBytes;
     private final ArrayDeque<Read> ahead = new ArrayDeque<>();
@@ -39,21 +37,14 @@ final class SlotReads {
     private long nextSlot;
     private LongPredicate wanted = ALL;
 
-    SlotReads(ObjectStore store, SlotFormat format, SerialTasks tasks, LaneRetries retries, int readAheadSlots) {
-        this(store, format, tasks, retries, readAheadSlots, READ_AHEAD_BYTES);
+    SlotReads(SlotSource source, SlotFormat format, SerialTasks tasks, int readAheadSlots) {
+        this(source, format, tasks, readAheadSlots, READ_AHEAD_BYTES);
     }
 
-    SlotReads(
-            ObjectStore store,
-            SlotFormat format,
-            SerialTasks tasks,
-            LaneRetries retries,
-            int readAheadSlots,
-            long readAheadBytes) {
-        this.store = store;
+    SlotReads(SlotSource source, SlotFormat format, SerialTasks tasks, int readAheadSlots, long readAheadBytes) {
+        this.source = source;
         this.format = format;
         this.tasks = tasks;
-        this.retries = retries;
         this.readAheadSlots = readAheadSlots;
         this.readAheadBytes = readAheadBytes;
     }
@@ -171,15 +162,11 @@ final class SlotReads {
             return CompletableFuture.failedFuture(
                     damaged(key, "has " + sizeBytes + " bytes, which exceeds the maximum slot size"));
         }
-        return retries.<ByteBuffer>repeat(TRIES, () -> {
-                    ByteBuffer target = ByteBuffer.allocate((int) sizeBytes);
-                    return store.read(SlotWrite.keyOf(key), 0, target).thenApply(read -> target.flip());
-                })
-                .exceptionallyCompose(error -> {
-                    FreshetException failure = FreshetException.of(error);
-                    boolean isGone = failure.kind() == ErrorKind.MISSING;
-                    return CompletableFuture.failedFuture(isGone ? damaged(key, "no longer exists", failure) : failure);
-                });
+        return source.read(key.slot(), sizeBytes).exceptionallyCompose(error -> {
+            FreshetException failure = FreshetException.of(error);
+            boolean isGone = failure.kind() == ErrorKind.MISSING;
+            return CompletableFuture.failedFuture(isGone ? damaged(key, "no longer exists", failure) : failure);
+        });
     }
 
     /** Verifies and visits; reads again what does not verify. */

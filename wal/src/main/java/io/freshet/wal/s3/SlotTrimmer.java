@@ -25,7 +25,7 @@ final class SlotTrimmer {
 
     private final WalRegistry registry;
     private final LaneRetries retries;
-    private final SlotDeletions deletions;
+    private final SlotTargets targets;
     private final Consumer<FreshetException> onFenced;
     private final WalKey own;
     private final NavigableMap<Long, Long> sizesBySlot = new ConcurrentSkipListMap<>();
@@ -46,12 +46,12 @@ final class SlotTrimmer {
     SlotTrimmer(
             WalRegistry registry,
             LaneRetries retries,
-            SlotDeletions deletions,
+            SlotTargets targets,
             WalKey own,
             Consumer<FreshetException> onFenced) {
         this.registry = registry;
         this.retries = retries;
-        this.deletions = deletions;
+        this.targets = targets;
         this.own = own;
         this.onFenced = onFenced;
     }
@@ -91,7 +91,7 @@ final class SlotTrimmer {
                 .whenComplete((done, error) -> {
                     isTrimming = false;
                     if (error == null) {
-                        deletions.add(own.brokerId(), own.brokerEpoch(), startLsn, lsn);
+                        targets.delete(own, startLsn, lsn);
                         moved(lsn);
                         pump();
                     } else {
@@ -126,7 +126,7 @@ final class SlotTrimmer {
     /** The lane has stopped: nothing is trimmed or deleted any more. */
     void fail(FreshetException cause) {
         failure = cause;
-        deletions.stop();
+        targets.stopDeleting();
         List<Request> failed = List.copyOf(waiting);
         waiting.clear();
         failed.forEach(request -> request.done.completeExceptionally(cause));

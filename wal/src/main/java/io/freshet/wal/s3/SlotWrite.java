@@ -3,51 +3,38 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.runtime.RetryLoop;
-import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.ObjectKeys;
-import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.ObjectStore.ObjectStat;
-import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.s3.SlotFormat.EncodedSlot;
 import io.freshet.wal.s3.SlotFormat.SlotName;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
-/**
- * One slot on its way into the store, put again and again until it is there or proves to be somebody else's. Every put is
- * put-if-absent of the same bytes, so a repetition (after a failure, or as a hedge while the first one is slow) can do no harm;
- * it only makes "already exists" ambiguous, which reading the slot back settles. Used by the lane only.
- */
+/** One slot on its way into the lane's stores. It is written when a majority of them hold a {@link SlotCopy}. Used by the lane only. */
 final class SlotWrite {
     /** What a slot tells its lane; runs as the lane's task. */
     interface Listener {
-        /** The slot lies in the store. */
+        /** Enough stores hold the slot. */
         void written(SlotWrite slot);
 
-        /** No put of a written slot is under way any more. */
-        void quiet(SlotWrite slot);
-
-        /** Somebody else's object lies under the slot's key. */
+        /** A store holds another process's object under the slot's key. */
         void fenced(SlotWrite slot, FreshetException cause);
 
-        /** A put failed and will be repeated. */
+        /** Too many puts have failed for the slot to be written; they will be retried. */
         void stalled(SlotWrite slot, FreshetException cause, int failures);
     }
 
     /** What all slots of a lane share. */
     record Context(
-            ObjectStore store,
+            SlotTargets targets,
             SlotFormat format,
             SerialTasks tasks,
             LaneRetries retries,
             S3WalServices services,
-            PutLatency latency,
             S3WalMetrics metrics,
             int minHedgeDelayMs) {}
 
@@ -61,12 +48,10 @@ final class SlotWrite {
     private final Listener listener;
     private final long startedAtNs;
     private final long startedAtWallMs;
-    private Scheduler.@Nullable Cancellable hedgeTimer;
-    private int outstanding;
-    private int failures;
-    private boolean isReading;
-    private boolean isSettled;
-    private boolean isWritten;
+    private final List<SlotCopy> copies = new ArrayList<>(WalPlacement.EXPRESS_STORES);
+
+    private boolean isFinished;
+    private boolean isAbandoned;
     private boolean holdsPayloads;
 
     SlotWrite(
@@ -97,121 +82,68 @@ final class SlotWrite {
     }
 
     void start() {
-        put();
-        if (context.latency.mayHedge()) {
-            long slowMs = TimeUnit.NANOSECONDS.toMillis(context.latency.hedgeAfterNs()) + 1;
-            long delayMs = Math.max(context.minHedgeDelayMs, slowMs);
-            hedgeTimer = context.retries.after(delayMs, this::hedge);
+        context.targets.all().forEach(target -> copies.add(new SlotCopy(this, context, target)));
+        copies.forEach(SlotCopy::start);
+    }
+
+    /** A store was admitted or revoked, so the slot may need another copy. */
+    void resume() {
+        copies.forEach(SlotCopy::resume);
+    }
+
+    /** Called once, before the entries are answered. Requests in flight keep the payloads until they end. */
+    void finish() {
+        isFinished = true;
+        copies.forEach(SlotCopy::finish);
+        if (count(SlotCopy::isBusy) > 0) {
+            holdsPayloads = true;
+            entries.forEach(WalEntry::retainPayload);
         }
     }
 
-    /** The lane has given up: no more puts. Those under way, and a read-back, keep their payloads until they end. */
+    /** As {@link #finish}, for a lane that has failed. */
     void abandon() {
-        isSettled = true;
-        cancelHedge();
-        if (isReadingPayloads()) {
-            holdPayloads();
-        }
+        isAbandoned = true;
+        finish();
     }
 
-    private void hedge() {
-        hedgeTimer = null;
-        if (isSettled || outstanding != 1 || isReading || !context.latency.mayHedge()) {
-            return;
-        }
-        context.latency.hedged();
-        context.metrics.hedged();
-        holdPayloads();
-        put();
-    }
-
-    private void put() {
-        outstanding++;
-        context.metrics.put();
-        long putAtNs = context.services.clock().nanoTime();
-        RetryLoop.start(() -> context.store.putIfAbsent(key, bytes.body()))
-                .whenComplete((outcome, error) -> context.tasks.execute(
-                        () -> answered(context.services.clock().nanoTime() - putAtNs, outcome, error)));
-    }
-
-    private void answered(long tookNs, @Nullable PutOutcome outcome, @Nullable Throwable error) {
-        outstanding--;
-        releaseUnreadPayloads();
-        if (error != null) {
-            if (!isSettled) {
-                failed(FreshetException.of(error));
-            }
-        } else if (outcome == PutOutcome.CREATED) {
-            context.latency.add(tookNs);
-            context.metrics.putTook(tookNs);
-            settle();
-        } else if (!isSettled) {
-            readBack();
-        }
-        if (outstanding == 0 && isWritten) {
-            listener.quiet(this);
-        }
-    }
-
-    private void settle() {
-        if (!isSettled) {
-            isSettled = true;
-            isWritten = true;
-            cancelHedge();
-            if (isReadingPayloads()) {
-                holdPayloads();
-            }
+    void copyStored() {
+        if (!isFinished && isWritten()) {
             listener.written(this);
         }
     }
 
-    /** Something lies there. Ours, if an earlier put of ours came first; else the lane has lost its right. */
-    private void readBack() {
-        if (isReading) {
-            return;
+    void copyFailed(FreshetException cause, int failures) {
+        if (copies.size() - count(SlotCopy::isFailing) < context.targets.quorum()) {
+            listener.stalled(this, cause, failures);
         }
-        isReading = true;
-        context.metrics.readBack();
-        RetryLoop.start(() -> context.store.stat(key))
-                .thenCompose(this::readIfAlike)
-                .whenComplete((found, error) -> context.tasks.execute(() -> {
-                    isReading = false;
-                    releaseUnreadPayloads();
-                    if (isSettled) {
-                        return;
-                    }
-                    if (error != null) {
-                        failed(FreshetException.of(error));
-                    } else if (found) {
-                        settle();
-                    } else {
-                        fenced();
-                    }
-                }));
     }
 
-    private CompletableFuture<Boolean> readIfAlike(Optional<ObjectStat> stat) {
-        if (stat.isEmpty()) {
-            return CompletableFuture.failedFuture(new FreshetException(
-                    ErrorKind.INDETERMINATE,
-                    "The object store reported that slot '" + key + "' exists, but it was not found"));
+    void copyIdle() {
+        if (holdsPayloads && count(SlotCopy::isBusy) == 0) {
+            holdsPayloads = false;
+            entries.forEach(WalEntry::releasePayload);
         }
-        if (stat.get().sizeBytes() != bytes.sizeBytes()) {
-            return CompletableFuture.completedFuture(false);
-        }
-        ByteBuffer found = ByteBuffer.allocate(Math.toIntExact(bytes.sizeBytes()));
-        return context.store.read(key, 0, found).thenApply(read -> isOurs(found.flip()));
     }
 
-    /** Other bytes are a stranger's only if they verify: what was damaged on its way says nothing and is read again. */
-    private boolean isOurs(ByteBuffer found) {
-        if (isSameBytes(found)) {
-            return true;
-        }
-        return context.format
-                .read(name.key(), found, 0, (lsn, stream, epoch, base, end, payload) -> {})
-                .name()
-                .equals(name);
+    void fenced() {
+        listener.fenced(
+                this,
+                new FreshetException(
+                        ErrorKind.FENCED,
+                        "Slot '" + key + "' was written by another process: the "
+                                + WalEpochs.describe(
+                                        name.key().brokerId(), name.key().brokerEpoch())
+                                + " has been taken over and acknowledges no further writes; the broker must re-register"));
+    }
+
+    /** Other bytes are another process's only if they verify. Bytes that were damaged in transit fail, and are read again. */
+    boolean isSame(ByteBuffer found) {
+        return isSameBytes(found)
+                || context.format
+                        .read(name.key(), found, 0, (lsn, stream, epoch, base, end, payload) -> {})
+                        .name()
+                        .equals(name);
     }
 
     private boolean isSameBytes(ByteBuffer found) {
@@ -225,57 +157,24 @@ final class SlotWrite {
         return true;
     }
 
-    private void fenced() {
-        isSettled = true;
-        cancelHedge();
-        listener.fenced(
-                this,
-                new FreshetException(
-                        ErrorKind.FENCED,
-                        "Slot '" + key
-                                + "' of this broker's S3 WAL was written by another process: the WAL of broker epoch "
-                                + name.key().brokerEpoch()
-                                + " has been taken over and acknowledges no further writes; the broker must re-register"));
-    }
-
-    private void failed(FreshetException cause) {
-        if (outstanding > 0 || isReading) {
-            return;
+    private int count(Predicate<SlotCopy> condition) {
+        int count = 0;
+        for (int i = 0; i < copies.size(); i++) {
+            count += condition.test(copies.get(i)) ? 1 : 0;
         }
-        failures++;
-        listener.stalled(this, cause, failures);
-        context.metrics.retried();
-        context.retries.later(failures, () -> {
-            if (!isSettled && outstanding == 0 && !isReading) {
-                put();
-            }
-        });
+        return count;
     }
 
-    private void cancelHedge() {
-        if (hedgeTimer != null) {
-            hedgeTimer.cancel();
-            hedgeTimer = null;
-        }
+    boolean isWritten() {
+        return count(SlotCopy::isStored) >= context.targets.quorum();
     }
 
-    /** A put sends them, or a read-back compares what it found with them. */
-    private boolean isReadingPayloads() {
-        return outstanding > 0 || isReading;
+    boolean needsCopies() {
+        return !isFinished && !isWritten();
     }
 
-    private void holdPayloads() {
-        if (!holdsPayloads) {
-            holdsPayloads = true;
-            entries.forEach(WalEntry::retainPayload);
-        }
-    }
-
-    private void releaseUnreadPayloads() {
-        if (holdsPayloads && !isReadingPayloads()) {
-            holdsPayloads = false;
-            entries.forEach(WalEntry::releasePayload);
-        }
+    boolean isAbandoned() {
+        return isAbandoned;
     }
 
     long slot() {
@@ -284,6 +183,10 @@ final class SlotWrite {
 
     String key() {
         return key;
+    }
+
+    List<ByteBuffer> body() {
+        return bytes.body();
     }
 
     List<WalEntry> entries() {
@@ -308,14 +211,5 @@ final class SlotWrite {
 
     long startedAtWallMs() {
         return startedAtWallMs;
-    }
-
-    boolean isWritten() {
-        return isWritten;
-    }
-
-    /** Whether a put is under way that may still create the slot. */
-    boolean isBusy() {
-        return outstanding > 0;
     }
 }

@@ -30,6 +30,7 @@ final class WalEnd {
     private static final int TRIES = 10;
 
     private final int writerId;
+    private final SingleStoreSlots source;
     private final ObjectStore store;
     private final WalRegistry registry;
     private final SlotFormat format;
@@ -39,13 +40,14 @@ final class WalEnd {
     /** @param writerId broker that signs the fences */
     WalEnd(
             int writerId,
-            ObjectStore store,
+            SingleStoreSlots source,
             WalRegistry registry,
             SlotFormat format,
             SerialTasks tasks,
             LaneRetries retries) {
         this.writerId = writerId;
-        this.store = store;
+        this.source = source;
+        this.store = source.store();
         this.registry = registry;
         this.format = format;
         this.tasks = tasks;
@@ -84,7 +86,7 @@ final class WalEnd {
     }
 
     private CompletableFuture<SlotContent> content(WalState wal, long slot, long sizeBytes) {
-        return new SlotReads(store, format, tasks, retries, 1).content(wal, slot, sizeBytes);
+        return new SlotReads(source, format, tasks, 1).content(wal, slot, sizeBytes);
     }
 
     /** Others lie behind {@code hole}. A listing is no snapshot: it may have passed the place before the slot came. */
@@ -115,9 +117,12 @@ final class WalEnd {
                         + slots.tailMap(hole, false).size()
                         + " later slots exist. Its owner had acknowledged it, so the bucket has lost it. Restore"
                         + " the object from a previous version or a replica of the bucket, and find the lifecycle"
-                        + " rule or user that deletes objects under wal/. If the object cannot be restored,"
-                        + " discard its records and all later ones with: bin/freshet storage end-wal " + key
-                        + " --accept-loss --bucket URI");
+                        + " rule or user that deletes objects under wal/. " + howToDiscard(wal, hole));
+    }
+
+    static String howToDiscard(WalState wal, long fromSlot) {
+        return "If that is not possible, discard the records that cannot be read and all later ones with: bin/freshet storage end-wal "
+                + key(wal, fromSlot) + " --accept-loss --bucket URI";
     }
 
     private static String key(WalState wal, long slot) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.wal.s3;
 
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
 
 /** Which WAL: one registration of one broker. */
@@ -9,8 +10,12 @@ record WalKey(int brokerId, long brokerEpoch) {
         return new WalKey(wal.brokerId(), wal.brokerEpoch());
     }
 
+    long registration() {
+        return WalEpochs.registration(brokerEpoch);
+    }
+
     @Override
     public String toString() {
-        return "the S3 WAL of broker " + brokerId + " epoch " + brokerEpoch;
+        return "the " + WalEpochs.describe(brokerId, brokerEpoch);
     }
 }

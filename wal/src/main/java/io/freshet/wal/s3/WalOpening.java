@@ -4,8 +4,10 @@ package io.freshet.wal.s3;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
-import io.freshet.objectstore.ObjectStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,6 +16,8 @@ final class WalOpening {
     private static final int TRIES = 10;
 
     private final S3WalConfig config;
+    private final WalStores stores;
+    private final Randomness randomness;
     private final WalRegistry registry;
     private final SerialTasks tasks;
     private final Clock clock;
@@ -22,55 +26,76 @@ final class WalOpening {
 
     WalOpening(
             S3WalConfig config,
-            ObjectStore store,
+            WalStores stores,
             WalRegistry registry,
             SlotFormat format,
             SerialTasks tasks,
             S3WalServices services) {
         this.config = config;
+        this.stores = stores;
+        this.randomness = services.randomness();
         this.registry = registry;
         this.tasks = tasks;
         this.clock = services.clock();
         this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
         this.recovery = new S3WalRecovery(
-                config.brokerId(), config.flight().readAheadSlots(), store, registry, format, tasks, services);
+                config.brokerId(), config.flight().readAheadSlots(), stores, registry, format, tasks, services);
     }
 
     /**
-     * Completes with a time at which nobody can have fenced the new WAL, as the quorum did not know of it. It is taken before the
-     * quorum is asked: a process may sleep between its answer and whatever comes next.
+     * @param proof a time at which nobody can have fenced the new WAL, because the quorum did not know of it. It is taken before the
+     *     quorum is asked, because the process may be suspended after the response
      */
-    CompletableFuture<FenceWatch.Proof> run() {
+    record Opened(WalPlacement placement, FenceWatch.Proof proof) {}
+
+    CompletableFuture<Opened> run(List<String> uris) {
         return CompletableFuture.supplyAsync(() -> registry.wals(config.brokerId()), tasks)
                 .thenCompose(this::sealAll)
-                .thenCompose(done -> {
-                    FenceWatch.Proof proof = FenceWatch.Proof.now(clock);
-                    return retries.repeat(TRIES, () -> registry.open(config.brokerId(), config.brokerEpoch()))
-                            .thenApply(opened -> proof);
+                .thenComposeAsync(done -> new StoreClaims(stores, uris, retries, randomness).run(), tasks)
+                .thenCompose(placement -> {
+                    Opened opened = new Opened(placement, FenceWatch.Proof.now(clock));
+                    return register(placement).thenApply(done -> opened);
                 });
+    }
+
+    private CompletableFuture<Void> register(WalPlacement placement) {
+        int brokerId = config.brokerId();
+        long walEpoch = config.brokerEpoch();
+        if (placement.isMain()) {
+            return retries.repeat(TRIES, () -> registry.open(brokerId, walEpoch));
+        }
+        return retries.repeat(TRIES, () -> registry.place(brokerId, walEpoch, placement))
+                .thenCompose(done -> retries.repeat(
+                        TRIES, () -> WalNotes.writePlacement(stores.main(), brokerId, walEpoch, placement)));
+    }
+
+    private long registration() {
+        return WalEpochs.registration(config.brokerEpoch());
     }
 
     private CompletableFuture<Void> sealAll(List<WalState> wals) {
         wals.forEach(this::checkIsOlder);
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (WalState wal : wals) {
-            done = done.thenCompose(former -> recovery.seal(wal));
+            if (wal.registration() < registration()) {
+                done = done.thenCompose(former -> recovery.seal(wal));
+            }
         }
         return done;
     }
 
     private void checkIsOlder(WalState wal) {
-        if (wal.brokerEpoch() > config.brokerEpoch()) {
+        if (wal.registration() > registration()) {
             throw new FreshetException(
                     ErrorKind.FENCED,
-                    "Broker " + config.brokerId() + " epoch " + config.brokerEpoch() + " cannot open its S3 WAL: epoch "
-                            + wal.brokerEpoch() + " already has one; the broker must re-register");
+                    "Broker " + config.brokerId() + " epoch " + registration() + " cannot open its WAL: epoch "
+                            + wal.registration() + " already has one; the broker must re-register");
         }
         if (wal.brokerEpoch() == config.brokerEpoch()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "Broker " + config.brokerId() + " epoch " + config.brokerEpoch()
-                            + " has already opened its S3 WAL, and slots are never overwritten; the broker must re-register");
+                    "Broker " + config.brokerId() + " epoch " + registration()
+                            + " has already opened its WAL, and slots are never overwritten; the broker must re-register");
         }
     }
 }

@@ -7,17 +7,12 @@ import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
-import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.ObjectStore.DeleteOutcome;
-import io.freshet.objectstore.ObjectStore.ObjectStat;
-import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.micrometer.core.instrument.Counter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class WalReclaim implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalReclaim.class);
     private static final int TRIES = 10;
-    private static final int MAX_KEYS = 1000;
+
     private static final long SHORTEST_WAIT_MS = 1_000;
 
     private final Config config;
@@ -46,6 +41,8 @@ public final class WalReclaim implements AutoCloseable {
     private final SerialTasks tasks;
     private final LaneRetries retries;
     private final WalSeals seals;
+    private final WalRemoval removal;
+    private final LateFences lateFences;
     private final Map<WalKey, Long> fencedSinceNs = new HashMap<>();
     private final Map<WalKey, Long> notBeforeNs = new HashMap<>();
     private final Scheduler.Cancellable timer;
@@ -64,7 +61,12 @@ public final class WalReclaim implements AutoCloseable {
 
     /** What it works with. */
     public record Parts(
-            ObjectStore store, WalCatalog catalog, WalRegistry registry, CommittedEnds streams, JobLease lease) {}
+            WalStores stores,
+            SlotFormat format,
+            WalCatalog catalog,
+            WalRegistry registry,
+            CommittedEnds streams,
+            JobLease lease) {}
 
     /** How far objects hold a stream. */
     public interface CommittedEnds {
@@ -84,6 +86,8 @@ public final class WalReclaim implements AutoCloseable {
         this.tasks = new SerialTasks(services.executor());
         this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
         this.seals = new WalSeals(parts.catalog);
+        this.removal = new WalRemoval(parts.stores, retries);
+        this.lateFences = new LateFences(parts.stores, parts.registry, parts.format, retries);
         this.freedWals = services.meters().counter("freshet.wal.s3.sealed.freed");
         this.retiredWals = services.meters().counter("freshet.wal.s3.sealed.retired");
         this.timer = services.scheduler().scheduleRepeatedly(config.periodMs(), () -> tasks.execute(this::look));
@@ -93,6 +97,7 @@ public final class WalReclaim implements AutoCloseable {
         if (isBusy || isClosed) {
             return;
         }
+        lateFences.look(parts.catalog.wals());
         List<WalState> freeable = freeable();
         List<WalState> old = mayBeOld();
         if (freeable.isEmpty() && old.isEmpty()) {
@@ -178,7 +183,7 @@ public final class WalReclaim implements AutoCloseable {
                 .thenCompose(trimmed -> {
                     freedWals.increment();
                     LOG.info("Reclaimed {}: all of its records have been uploaded to objects", WalKey.of(wal));
-                    return delete(wal, slots(wal.startSlot(), wal.sealedEndSlot()));
+                    return removal.deleteSlots(wal);
                 })
                 .exceptionallyCompose(error -> {
                     // The quorum knows better than this copy of the metadata: a later look will see why.
@@ -190,65 +195,25 @@ public final class WalReclaim implements AutoCloseable {
     }
 
     private CompletableFuture<Void> retireIfOld(WalState wal) {
-        String fence = key(wal, wal.sealedEndSlot());
-        return retries.<Optional<ObjectStat>>repeat(TRIES, () -> parts.store.stat(fence))
-                .thenCompose(stat -> {
-                    long ageMs = stat.map(found -> services.clock().wallMs() - found.modifiedAtMs())
-                            .orElse(config.fenceRetentionMs());
-                    if (ageMs < config.fenceRetentionMs()) {
-                        long waitMs = Math.max(
-                                SHORTEST_WAIT_MS,
-                                Math.min(config.fenceRetentionMs(), config.fenceRetentionMs() - ageMs));
-                        notBeforeNs.put(
-                                WalKey.of(wal), services.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs));
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    return retire(wal);
-                });
+        return removal.statEnd(wal).thenCompose(stat -> {
+            long ageMs = stat.map(found -> services.clock().wallMs() - found.modifiedAtMs())
+                    .orElse(config.fenceRetentionMs());
+            if (ageMs < config.fenceRetentionMs()) {
+                long waitMs = Math.max(
+                        SHORTEST_WAIT_MS, Math.min(config.fenceRetentionMs(), config.fenceRetentionMs() - ageMs));
+                notBeforeNs.put(WalKey.of(wal), services.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs));
+                return CompletableFuture.completedFuture(null);
+            }
+            return retire(wal);
+        });
     }
 
     private CompletableFuture<Void> retire(WalState wal) {
         return retries.repeat(TRIES, () -> parts.registry.retire(wal.brokerId(), wal.brokerEpoch()))
                 .thenCompose(retired -> {
                     retiredWals.increment();
-                    return new SlotListing(parts.store, retries).list(wal.brokerId(), wal.brokerEpoch(), 0);
-                })
-                .thenCompose(left -> delete(wal, List.copyOf(left.keySet())));
-    }
-
-    private static List<Long> slots(long from, long end) {
-        List<Long> slots = new ArrayList<>();
-        for (long slot = from; slot < end; slot++) {
-            slots.add(slot);
-        }
-        return slots;
-    }
-
-    /** What cannot be deleted now goes when the WAL is retired, or with the sweeper. */
-    private CompletableFuture<Void> delete(WalState wal, List<Long> slots) {
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (int from = 0; from < slots.size(); from += MAX_KEYS) {
-            List<String> keys = slots.subList(from, Math.min(slots.size(), from + MAX_KEYS)).stream()
-                    .map(slot -> key(wal, slot))
-                    .toList();
-            done = done.thenCompose(former -> retries.repeat(TRIES, () -> parts.store.delete(keys)))
-                    .thenAccept(outcome -> logFailures(wal, outcome));
-        }
-        return done;
-    }
-
-    private static void logFailures(WalState wal, DeleteOutcome outcome) {
-        if (!outcome.failed().isEmpty()) {
-            LOG.warn(
-                    "Failed to delete {} slots of {} ({}); the orphan sweeper will retry",
-                    outcome.failed().size(),
-                    WalKey.of(wal),
-                    outcome.failed().values().iterator().next());
-        }
-    }
-
-    private static String key(WalState wal, long slot) {
-        return SlotWrite.keyOf(new SlotKey(wal.brokerId(), wal.brokerEpoch(), slot));
+                    return removal.deleteAll(wal);
+                });
     }
 
     @Override

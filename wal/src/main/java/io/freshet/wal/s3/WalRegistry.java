@@ -2,6 +2,7 @@
 package io.freshet.wal.s3;
 
 import io.freshet.common.stream.IdRange;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import java.util.List;
@@ -19,6 +20,12 @@ public interface WalRegistry {
 
     /** A WAL that its owner is about to write; must complete before the first slot is put. */
     CompletableFuture<Void> open(int brokerId, long brokerEpoch);
+
+    /**
+     * As {@link #open}, for a WAL in other stores than the cluster's. For a WAL that is already open, this replaces the placement if
+     * its version is higher. Like a trim, such a change is rejected while the owner is fenced.
+     */
+    CompletableFuture<Void> place(int brokerId, long walEpoch, WalPlacement placement);
 
     /**
      * The WAL ends. Only after a fence lies in slot {@link WalSeal#endSlot()}. Fails with INVALID if it was sealed otherwise.

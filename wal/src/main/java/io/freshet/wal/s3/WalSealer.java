@@ -6,7 +6,6 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.WalState;
-import io.freshet.objectstore.ObjectStore;
 import io.freshet.wal.s3.WalOwners.Standing;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -34,14 +33,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class WalSealer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WalSealer.class);
-    private static final int READ_AHEAD_SLOTS = 16;
+    private static final int READ_AHEAD_SLOTS = 32;
     /** A lost or damaged slot waits for a person: looking again more often brings nothing but log lines. */
     private static final long DAMAGED_PAUSE_MS = 30_000;
 
     private final Config config;
     private final WalCatalog catalog;
     private final WalOwners owners;
-    private final ObjectStore store;
+    private final WalStores stores;
     private final WalRegistry registry;
     private final SlotFormat format;
     private final S3WalServices services;
@@ -86,14 +85,14 @@ public final class WalSealer implements AutoCloseable {
             Config config,
             WalCatalog catalog,
             WalOwners owners,
-            ObjectStore store,
+            WalStores stores,
             WalRegistry registry,
             SlotFormat format,
             S3WalServices services) {
         this.config = config;
         this.catalog = catalog;
         this.owners = owners;
-        this.store = store;
+        this.stores = stores;
         this.registry = registry;
         this.format = format;
         this.services = services;
@@ -128,7 +127,7 @@ public final class WalSealer implements AutoCloseable {
                 continue;
             }
             WalKey key = WalKey.of(wal);
-            Standing standing = owners.standing(wal.brokerId(), wal.brokerEpoch());
+            Standing standing = owners.standing(wal.brokerId(), wal.registration());
             if (standing == Standing.ALIVE) {
                 seenAlive.add(key);
             } else if (standing != Standing.STARTING) {
@@ -138,7 +137,7 @@ public final class WalSealer implements AutoCloseable {
         }
         dead.entrySet().removeIf(entry -> !open.contains(entry.getKey()) && !entry.getValue().isBusy);
         seenAlive.removeIf(
-                key -> !open.contains(key) && owners.standing(key.brokerId(), key.brokerEpoch()) != Standing.ALIVE);
+                key -> !open.contains(key) && owners.standing(key.brokerId(), key.registration()) != Standing.ALIVE);
         unsealed = open.size();
     }
 
@@ -160,7 +159,7 @@ public final class WalSealer implements AutoCloseable {
         if (place < 0 || key.brokerId() == config.brokerId()) {
             return -1;
         }
-        long first = Math.floorMod(31L * key.brokerId() + key.brokerEpoch(), (long) alive.size());
+        long first = Math.floorMod(31L * key.brokerId() + key.registration(), (long) alive.size());
         return (int) Math.floorMod(place - first, (long) alive.size());
     }
 
@@ -170,7 +169,8 @@ public final class WalSealer implements AutoCloseable {
             case FENCED -> seenAlive.contains(key);
             case REPLACED_FENCED ->
                 seenAlive.stream()
-                        .anyMatch(seen -> seen.brokerId() == key.brokerId() && seen.brokerEpoch() > key.brokerEpoch());
+                        .anyMatch(
+                                seen -> seen.brokerId() == key.brokerId() && seen.registration() > key.registration());
             case ALIVE, STARTING, REPLACED_ALIVE -> false;
         };
         return isLapsed ? 0 : config.startGraceMs();
@@ -180,7 +180,7 @@ public final class WalSealer implements AutoCloseable {
         known.isBusy = true;
         LOG.info("Sealing {} because its owner is fenced or no longer registered", key);
         S3WalRecovery recovery =
-                new S3WalRecovery(config.brokerId(), READ_AHEAD_SLOTS, store, registry, format, services);
+                new S3WalRecovery(config.brokerId(), READ_AHEAD_SLOTS, stores, registry, format, services);
         RetryLoop.start(() -> recovery.seal(wal))
                 .whenComplete((done, error) -> tasks.execute(() -> ended(key, known, error)));
     }

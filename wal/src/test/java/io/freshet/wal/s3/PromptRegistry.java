@@ -2,6 +2,7 @@
 package io.freshet.wal.s3;
 
 import io.freshet.common.stream.IdRange;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import java.util.List;
@@ -26,6 +27,11 @@ final class PromptRegistry implements WalRegistry {
     @Override
     public CompletableFuture<Void> open(int brokerId, long brokerEpoch) {
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> place(int brokerId, long walEpoch, WalPlacement placement) {
+        throw new UnsupportedOperationException("These tests use only the cluster's object store");
     }
 
     @Override

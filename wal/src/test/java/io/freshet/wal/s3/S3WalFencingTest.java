@@ -245,7 +245,7 @@ class S3WalFencingTest {
         S3WalRecovery recovery = new S3WalRecovery(
                 77,
                 4,
-                cluster.bucket.client(stranger),
+                WalStores.of(cluster.bucket.client(stranger)),
                 cluster.quorum.client(stranger, epoch),
                 new SimpleSlots(),
                 stranger.services(new SimpleMeterRegistry()));

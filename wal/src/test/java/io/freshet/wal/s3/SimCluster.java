@@ -49,7 +49,8 @@ final class SimCluster {
         return new WalReclaim(
                 new WalReclaim.Config(periodMs, config.fenceRetentionMs()),
                 new WalReclaim.Parts(
-                        bucket.client(host),
+                        WalStores.of(bucket.client(host)),
+                        slots,
                         quorum.catalog(),
                         quorum.client(host, Long.MAX_VALUE),
                         streams,
@@ -78,8 +79,8 @@ final class SimCluster {
             ObjectStore store = bucket.client(host);
             WalRegistry registry = quorum.client(host, epoch);
             S3WalServices services = host.services(meters);
-            SealedWals sealedWals =
-                    new SealedWals(SealedWals.Bounds.DEFAULT, store, quorum.catalog(), registry, slots, services);
+            SealedWals sealedWals = new SealedWals(
+                    SealedWals.Bounds.DEFAULT, WalStores.of(store), quorum.catalog(), registry, slots, services);
             opening = S3Wal.open(config, store, registry, slots, services)
                     .thenCompose(wal -> readAll(sealedWals).thenApply(read -> wal));
         }

@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.IdRange;
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import java.util.ArrayList;
@@ -150,6 +151,11 @@ final class SimQuorum {
                 wals.putIfAbsent(brokerEpoch, new WalState(brokerId, brokerEpoch, 0, WalState.NOT_SEALED));
                 return null;
             });
+        }
+
+        @Override
+        public CompletableFuture<Void> place(int brokerId, long walEpoch, WalPlacement placement) {
+            throw new UnsupportedOperationException("These tests use only the cluster's object store");
         }
 
         @Override

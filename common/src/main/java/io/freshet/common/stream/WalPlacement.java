@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.common.stream;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Where the slots of a WAL are.
+ *
+ * @param version 1 when the WAL is opened, and higher after each change of a mark, so that a late command cannot undo a later one
+ * @param stores none if the slots are in the cluster's object store, one for {@code wal.s3.uri}, three for an express WAL. Their URIs
+ *     never change
+ */
+public record WalPlacement(int version, List<WalStore> stores) {
+    /** The number of stores of an express WAL. */
+    public static final int EXPRESS_STORES = 3;
+
+    /** The number of them that must hold a slot before it is acknowledged, or a fence before the WAL ends. */
+    public static final int EXPRESS_QUORUM = 2;
+
+    /** In the cluster's object store. */
+    public static final WalPlacement MAIN = new WalPlacement(0, List.of());
+
+    public WalPlacement {
+        stores = List.copyOf(stores);
+    }
+
+    public boolean isMain() {
+        return stores.isEmpty();
+    }
+
+    /** The next version, with a new mark for one store. */
+    public WalPlacement withMark(int index, String mark) {
+        List<WalStore> changed = new ArrayList<>(stores);
+        changed.set(index, new WalStore(stores.get(index).uri(), mark));
+        return new WalPlacement(version + 1, changed);
+    }
+}

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.stream.WalPlacement;
+import io.freshet.common.stream.WalState;
+import io.freshet.common.stream.WalStore;
+import io.freshet.wal.s3.SlotFormat.SlotKey;
+import io.freshet.wal.s3.SlotFormat.SlotName;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the end of an express WAL, with any two of its stores and the cluster's object store.
+ *
+ * <p>A slot counts if any store has its data, because it may have been acknowledged with a copy in a store that is unavailable. A slot
+ * with fences in two stores is a possible end: the owner can never get two copies of it, so it acknowledges neither that slot nor a later
+ * one. Recoverers that see different stores can find different possible ends. The first end in the cluster's object store counts.
+ *
+ * <p>If a fenced store loses its contents, the owner can get a second copy after all. A third fence prevents that. With only two
+ * fences, the end is therefore not written before the owner's lease has expired.
+ *
+ * <p>One instance makes one attempt. Used by tasks only.
+ */
+final class ExpressEnd {
+    private static final Logger LOG = LoggerFactory.getLogger(ExpressEnd.class);
+    private static final int TRIES = 10;
+    private static final int PARALLEL_COPIES = 8;
+    private static final long FENCE_DEADLINE_MS = 15_000;
+
+    /** A live owner can write slots as fast as they are fenced one by one. A new listing catches up with it. */
+    private static final int LOST_RACES_BEFORE_LISTING = 2;
+
+    private final Parts parts;
+    private final WalState wal;
+    private final ExpressSlots slots;
+    private final LaneRetries retries;
+    private final long startedAtNs;
+    private int lostRaces;
+
+    /** @param writerId the broker that signs the fences */
+    record Parts(int writerId, WalStores stores, WalRegistry registry, LaneRetries retries, Clock clock) {}
+
+    /** @param wal as the quorum knew it after its owner was fenced */
+    ExpressEnd(Parts parts, WalState wal, ExpressSlots slots) {
+        this.parts = parts;
+        this.wal = wal;
+        this.slots = slots;
+        this.retries = parts.retries;
+        this.startedAtNs = parts.clock.nanoTime();
+    }
+
+    /** Completes with the end, when it is in the cluster's object store and every slot below it survives the loss of a store. */
+    CompletableFuture<Long> find() {
+        CompletableFuture<Integer> listing = slots.list(wal.startSlot());
+        return retries.verified(TRIES, () -> WalNotes.readEnd(parts.stores.main(), wal.brokerId(), wal.brokerEpoch()))
+                .thenCompose(noted -> noted.isPresent()
+                        ? CompletableFuture.completedFuture(noted.getAsLong())
+                        : possibleEnd(listing).thenCompose(this::propose))
+                .thenCompose(end -> end <= wal.startSlot()
+                        ? CompletableFuture.completedFuture(wal.startSlot())
+                        : listing.thenCompose(listed -> requireRedundant(end)));
+    }
+
+    private CompletableFuture<Long> possibleEnd(CompletableFuture<Integer> listing) {
+        if (wal.placement().stores().stream().filter(WalStore::isMarked).count() < WalPlacement.EXPRESS_QUORUM) {
+            return CompletableFuture.completedFuture(
+                    wal.startSlot()); // its owner never had two stores, and cannot add one now
+        }
+        return listing.thenCompose(listed -> listed < WalPlacement.EXPRESS_QUORUM
+                ? CompletableFuture.failedFuture(tooFewStores())
+                : endFrom(wal.startSlot()));
+    }
+
+    /** A slot whose only copy is corrupt counts as a hole. If it can be fenced twice, it was never acknowledged. */
+    private CompletableFuture<Long> endFrom(long fromSlot) {
+        return fenceFrom(fromSlot)
+                .thenCompose(end -> new Copying(end)
+                        .run()
+                        .thenCompose(
+                                corrupt -> corrupt < end ? endFrom(corrupt) : CompletableFuture.completedFuture(end)));
+    }
+
+    private CompletableFuture<Long> fenceFrom(long fromSlot) {
+        long hole = slots.firstHole(fromSlot);
+        return wasAcknowledged(hole)
+                .thenCompose(wasAcknowledged -> wasAcknowledged
+                        ? slots.fetch(hole).thenCompose(found -> fenceFrom(hole))
+                        : fence(hole)
+                                .thenCompose(isEnd ->
+                                        isEnd ? CompletableFuture.completedFuture(hole) : afterLostRace(hole)));
+    }
+
+    private CompletableFuture<Long> afterLostRace(long slot) {
+        return ++lostRaces % LOST_RACES_BEFORE_LISTING == 0
+                ? slots.list(slot).thenCompose(listed -> fenceFrom(slot))
+                : fenceFrom(slot);
+    }
+
+    /** Each slot records how far its owner had acknowledged, so the last one can show that a store has lost the hole. */
+    private CompletableFuture<Boolean> wasAcknowledged(long hole) {
+        long last = slots.lastSlot();
+        if (last < hole) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return slots.fetch(last)
+                .thenApply(copy -> copy.content().acknowledgedSlots() > hole)
+                .exceptionallyCompose(
+                        error -> FreshetException.of(error).kind() == ErrorKind.CORRUPT && slots.lastSlot() < last
+                                ? wasAcknowledged(hole)
+                                : CompletableFuture.failedFuture(error));
+    }
+
+    /** Completes with true if the slot is a possible end, and with false if it has data. */
+    private CompletableFuture<Boolean> fence(long slot) {
+        return retries.repeat(TRIES, () -> parts.registry.reserveObjectIds(1))
+                .thenCompose(id -> new Fencing()
+                        .run(new SlotName(
+                                new SlotKey(wal.brokerId(), wal.brokerEpoch(), slot), parts.writerId, id.first())));
+    }
+
+    private final class Fencing {
+        private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+        private int fences;
+        private int failures;
+
+        CompletableFuture<Boolean> run(SlotName name) {
+            Scheduler.Cancellable deadline = retries.after(FENCE_DEADLINE_MS, () -> {
+                if (fences < WalPlacement.EXPRESS_QUORUM) {
+                    result.completeExceptionally(tooFewStores());
+                }
+            });
+            slots.stores().forEach(store -> store.fence(name).whenComplete(this::answered));
+            return result.whenComplete((isEnd, error) -> deadline.cancel());
+        }
+
+        private void answered(Boolean isFenced, @Nullable Throwable error) {
+            if (error != null) {
+                if (WalPlacement.EXPRESS_STORES - ++failures < WalPlacement.EXPRESS_QUORUM) {
+                    result.completeExceptionally(tooFewStores());
+                }
+            } else if (!isFenced) {
+                result.complete(false);
+            } else if (++fences == WalPlacement.EXPRESS_STORES) {
+                result.complete(true);
+            } else if (fences == WalPlacement.EXPRESS_QUORUM) {
+                long elapsedMs = TimeUnit.NANOSECONDS.toMillis(parts.clock.nanoTime() - startedAtNs);
+                retries.after(Math.max(0, parts.stores.ownerLeaseMs() - elapsedMs), () -> result.complete(true));
+            }
+        }
+    }
+
+    private CompletableFuture<Long> propose(long end) {
+        return retries.verified(
+                        TRIES, () -> WalNotes.proposeEnd(parts.stores.main(), wal.brokerId(), wal.brokerEpoch(), end))
+                .thenApply(winner -> {
+                    LOG.info("Ended {} at slot {}", WalKey.of(wal), winner);
+                    return winner;
+                });
+    }
+
+    /** Reads a corrupt slot once more, which fails with the error that names it. */
+    private CompletableFuture<Long> requireRedundant(long end) {
+        return new Copying(end)
+                .run()
+                .thenCompose(corrupt -> corrupt < end
+                        ? slots.fetch(corrupt).thenCompose(found -> requireRedundant(end))
+                        : CompletableFuture.completedFuture(end));
+    }
+
+    /** Copies each slot below an end that was seen in only one store to the cluster's object store. */
+    private final class Copying {
+        private long next = wal.startSlot();
+        private long end;
+
+        Copying(long end) {
+            this.end = end;
+        }
+
+        /** Completes with the first slot that has no usable copy, or with the end. */
+        CompletableFuture<Long> run() {
+            CompletableFuture<?>[] workers = new CompletableFuture<?>[PARALLEL_COPIES];
+            Arrays.setAll(workers, worker -> copyNext());
+            return CompletableFuture.allOf(workers).thenApply(done -> end);
+        }
+
+        private CompletableFuture<Void> copyNext() {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            copyNext(done);
+            return done;
+        }
+
+        private void copyNext(CompletableFuture<Void> done) {
+            while (next < end && slots.isRedundant(next)) {
+                next++;
+            }
+            if (next >= end) {
+                done.complete(null);
+                return;
+            }
+            long slot = next++;
+            slots.fetch(slot)
+                    .thenCompose(copy -> slots.main().put(slot, copy.bytes()))
+                    .whenComplete((copied, error) -> {
+                        if (error != null && FreshetException.of(error).kind() != ErrorKind.CORRUPT) {
+                            next = Long.MAX_VALUE;
+                            done.completeExceptionally(error);
+                            return;
+                        }
+                        if (error != null) {
+                            end = Math.min(end, slot);
+                        }
+                        copyNext(done);
+                    });
+        }
+    }
+
+    private FreshetException tooFewStores() {
+        return new FreshetException(
+                ErrorKind.UNAVAILABLE,
+                "Cannot take over " + WalKey.of(wal) + " without two of its three stores: " + slots.stores()
+                        + ". Restore access to a second store. " + WalEnd.howToDiscard(wal, wal.startSlot()));
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalState;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.wal.s3.SlotFormat.SlotKey;
+import io.freshet.wal.s3.SlotFormat.SlotName;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Puts the fence of a sealed express WAL into the stores that were unavailable during the takeover or have lost their contents since,
+ * so that a suspended owner does not find two stores without one. Each process does this once for each WAL and store. Used by tasks
+ * only.
+ */
+final class LateFences {
+    private static final long RETRY_MS = 30_000;
+
+    private final WalStores stores;
+    private final WalRegistry registry;
+    private final SlotFormat format;
+    private final LaneRetries retries;
+
+    /** Those that are done, in progress or waiting for a retry. */
+    private final Set<Fence> handled = new HashSet<>();
+
+    private record Fence(SlotKey key, String uri) {}
+
+    LateFences(WalStores stores, WalRegistry registry, SlotFormat format, LaneRetries retries) {
+        this.stores = stores;
+        this.registry = registry;
+        this.format = format;
+        this.retries = retries;
+    }
+
+    void look(List<WalState> wals) {
+        Set<Fence> needed = new LinkedHashSet<>();
+        for (WalState wal : wals) {
+            if (wal.isExpress() && wal.isSealed()) {
+                SlotKey end = new SlotKey(wal.brokerId(), wal.brokerEpoch(), wal.sealedEndSlot());
+                wal.placement().stores().forEach(store -> needed.add(new Fence(end, store.uri())));
+            }
+        }
+        handled.retainAll(needed);
+        for (Fence fence : needed) {
+            if (handled.add(fence)) {
+                retries.repeat(1, () -> put(fence)).exceptionally(error -> {
+                    retries.after(RETRY_MS, () -> handled.remove(fence));
+                    return null;
+                });
+            }
+        }
+    }
+
+    private CompletableFuture<Void> put(Fence fence) {
+        ObjectStore store = stores.open(fence.uri);
+        String key = SlotWrite.keyOf(fence.key);
+        return StoreMarks.read(store)
+                .thenCompose(mark -> {
+                    if (mark.filter(found -> StoreMarks.belongsTo(found, stores.clusterId()))
+                            .isEmpty()) {
+                        throw new FreshetException(
+                                ErrorKind.UNAVAILABLE, store.describe() + " has no mark of this cluster");
+                    }
+                    return store.stat(key);
+                })
+                .thenCompose(existing -> existing.isPresent()
+                        ? CompletableFuture.completedFuture(null)
+                        : registry.reserveObjectIds(1)
+                                .thenCompose(id -> store.putIfAbsent(
+                                        key,
+                                        format.fence(new SlotName(fence.key, fence.key.brokerId(), id.first()))
+                                                .body()))
+                                .thenAccept(outcome -> {}));
+    }
+}

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.RetryLoop;
+import io.freshet.common.runtime.Scheduler;
+import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.objectstore.ObjectStore.PutOutcome;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One slot on its way into one store. It is put repeatedly until it is there, proves to be another process's, or is no longer needed.
+ * Every put is put-if-absent of the same bytes, so a retry or a hedged request is harmless. It only makes "already exists" ambiguous,
+ * which is resolved by reading the slot back. Used by the lane only.
+ */
+final class SlotCopy {
+    private final SlotWrite slot;
+    private final SlotWrite.Context context;
+    private final SlotTarget target;
+
+    private Scheduler.@Nullable Cancellable hedgeTimer;
+    private int outstanding;
+    private int failures;
+    private int storedUnder = SlotTarget.NOT_ADMITTED;
+    private boolean isReading;
+    private boolean isRetryScheduled;
+    private boolean isBacklog;
+
+    SlotCopy(SlotWrite slot, SlotWrite.Context context, SlotTarget target) {
+        this.slot = slot;
+        this.context = context;
+        this.target = target;
+    }
+
+    void start() {
+        resume();
+        if (outstanding > 0 && target.latency().mayHedge()) {
+            long slowMs = TimeUnit.NANOSECONDS.toMillis(target.latency().hedgeAfterNs()) + 1;
+            hedgeTimer = context.retries().after(Math.max(context.minHedgeDelayMs(), slowMs), this::hedge);
+        }
+    }
+
+    /** Puts the slot if this copy is needed and nothing is in progress. */
+    void resume() {
+        if (!isNeeded() || isBusy() || isRetryScheduled) {
+            return;
+        }
+        if (target.isBacklogged() && context.targets().all().size() > 1) {
+            retryAfter(1);
+        } else {
+            put();
+        }
+    }
+
+    private boolean isNeeded() {
+        return slot.needsCopies() && target.isAdmitted() && !isStored();
+    }
+
+    /** The lane has answered the slot's entries. Requests in flight go on, but none follows. */
+    void finish() {
+        if (hedgeTimer != null) {
+            hedgeTimer.cancel();
+            hedgeTimer = null;
+        }
+        if (isBusy()) {
+            isBacklog = true;
+            target.addBacklog(1, slot.sizeBytes());
+            target.deletions().busy(slot.key());
+        }
+    }
+
+    private void hedge() {
+        hedgeTimer = null;
+        if (isNeeded() && outstanding == 1 && !isReading && target.latency().mayHedge()) {
+            target.latency().hedged();
+            context.metrics().hedged();
+            put();
+        }
+    }
+
+    private void put() {
+        outstanding++;
+        context.metrics().put();
+        int admission = target.admission();
+        long putAtNs = context.services().clock().nanoTime();
+        RetryLoop.start(() -> target.store().putIfAbsent(slot.key(), slot.body()))
+                .whenComplete((outcome, error) ->
+                        context.tasks().execute(() -> answered(admission, putAtNs, outcome, error)));
+    }
+
+    private void answered(int admission, long putAtNs, @Nullable PutOutcome outcome, @Nullable Throwable error) {
+        outstanding--;
+        if (error != null) {
+            failed(FreshetException.of(error));
+        } else if (outcome == PutOutcome.CREATED) {
+            long tookNs = context.services().clock().nanoTime() - putAtNs;
+            target.latency().add(tookNs);
+            context.metrics().putTook(tookNs);
+            stored(admission);
+        } else if (!isStored() && !isReading && !slot.isAbandoned()) {
+            readBack();
+        }
+        requestEnded();
+    }
+
+    private void stored(int admission) {
+        target.putEnded(null);
+        if (admission == target.admission()) {
+            storedUnder = admission;
+            slot.copyStored();
+        }
+        resume();
+    }
+
+    /** The key exists. The object is this slot if an earlier put came first; otherwise the WAL has been fenced. */
+    private void readBack() {
+        isReading = true;
+        context.metrics().readBack();
+        int admission = target.admission();
+        RetryLoop.start(() -> target.store().stat(slot.key()))
+                .thenCompose(this::readIfAlike)
+                .whenComplete((isOurs, error) -> context.tasks().execute(() -> {
+                    isReading = false;
+                    if (error != null) {
+                        failed(FreshetException.of(error));
+                    } else if (isOurs) {
+                        stored(admission);
+                    } else if (!isStored()) {
+                        slot.fenced();
+                    }
+                    requestEnded();
+                }));
+    }
+
+    private CompletableFuture<Boolean> readIfAlike(Optional<ObjectStat> stat) {
+        if (stat.isEmpty()) {
+            return CompletableFuture.failedFuture(new FreshetException(
+                    ErrorKind.INDETERMINATE,
+                    "The object store reported that slot '" + slot.key() + "' exists, but it was not found"));
+        }
+        if (stat.get().sizeBytes() != slot.sizeBytes()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        ByteBuffer found = ByteBuffer.allocate(Math.toIntExact(slot.sizeBytes()));
+        return target.store().read(slot.key(), 0, found).thenApply(read -> slot.isSame(found.flip()));
+    }
+
+    private void failed(FreshetException cause) {
+        if (isStored() || isBusy()) {
+            return;
+        }
+        target.putEnded(cause);
+        if (isNeeded()) {
+            failures++;
+            slot.copyFailed(cause, failures);
+            context.metrics().retried();
+            retryAfter(failures);
+        }
+    }
+
+    private void retryAfter(int attempts) {
+        isRetryScheduled = true;
+        context.retries().later(attempts, () -> {
+            isRetryScheduled = false;
+            resume();
+        });
+    }
+
+    private void requestEnded() {
+        if (isBacklog && !isBusy()) {
+            isBacklog = false;
+            target.addBacklog(-1, -slot.sizeBytes());
+            target.deletions().quiet(slot.key());
+            slot.copyIdle();
+        }
+    }
+
+    /** Whether the store holds the slot, and has not lost its contents since. */
+    boolean isStored() {
+        return target.isAdmitted() && storedUnder == target.admission();
+    }
+
+    /** Whether this copy is not expected soon. */
+    boolean isFailing() {
+        return !isStored() && (failures > 0 || !target.isAdmitted() || target.isBacklogged());
+    }
+
+    /** Whether a put sends the payloads, or a read-back compares what it finds with them. */
+    boolean isBusy() {
+        return outstanding > 0 || isReading;
+    }
+}

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalState;
+import io.freshet.common.stream.WalStore;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.wal.s3.SlotFormat.SlotContent;
+import io.freshet.wal.s3.SlotFormat.SlotKey;
+import io.freshet.wal.s3.SlotFormat.SlotName;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One of the four places that can hold slots of an express WAL, and what is known of its contents. A store is used only if it has
+ * the mark that the quorum knows. Used by tasks only.
+ */
+final class SlotPlace {
+    private static final int TRIES = 3;
+
+    private final WalState wal;
+    private final WalStores stores;
+    private final @Nullable WalStore expected;
+    private final SlotFormat format;
+    private final LaneRetries retries;
+    private final long fenceBytes;
+    private final NavigableMap<Long, Long> dataSizes = new TreeMap<>();
+    private final CompletableFuture<Void> verified;
+    private String problem = "no response";
+    private boolean isSlow;
+
+    /** An object under a slot's key that has been verified. */
+    record Copy(ByteBuffer bytes, SlotContent content) {}
+
+    /** @param expected null for the cluster's object store */
+    SlotPlace(WalState wal, WalStores stores, @Nullable WalStore expected, SlotFormat format, LaneRetries retries) {
+        this.wal = wal;
+        this.stores = stores;
+        this.expected = expected;
+        this.format = format;
+        this.retries = retries;
+        this.fenceBytes = format.fence(new SlotName(slotKey(0), 0, 0)).sizeBytes();
+        this.verified = verifyMark();
+    }
+
+    private ObjectStore store() {
+        return expected == null ? stores.main() : stores.open(expected.uri());
+    }
+
+    /** Fails with MISSING if the store has lost its contents at any time up to now. */
+    private CompletableFuture<Void> verifyMark() {
+        WalStore store = expected;
+        if (store == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (!store.isMarked()) {
+            return CompletableFuture.failedFuture(
+                    new FreshetException(ErrorKind.MISSING, "The WAL's owner never reached this store"));
+        }
+        return retries.verified(TRIES, () -> StoreMarks.verify(store(), store));
+    }
+
+    CompletableFuture<Void> list(long fromSlot) {
+        return noting(verified.thenCompose(
+                        done -> new SlotListing(store(), retries).list(wal.brokerId(), wal.brokerEpoch(), fromSlot))
+                .thenAccept(sizes -> sizes.forEach((slot, size) -> {
+                    if (size > fenceBytes) {
+                        dataSizes.put(slot, size);
+                    }
+                })));
+    }
+
+    /** Reads data or a fence, listed or not. Fails with MISSING or CORRUPT if this place has no usable object. */
+    CompletableFuture<Copy> read(long slot) {
+        return noting(verified.thenCompose(done -> retries.verified(TRIES, () -> readOnce(slot)))
+                .whenComplete((copy, error) -> {
+                    if (error == null && !copy.content().isFence()) {
+                        dataSizes.put(slot, (long) copy.bytes().remaining());
+                    } else if (error == null || isFinal(FreshetException.of(error))) {
+                        dataSizes.remove(slot);
+                    }
+                }));
+    }
+
+    /** Whether a failure shows that the place has no usable copy, and not merely that it is unavailable. */
+    static boolean isFinal(FreshetException failure) {
+        return failure.kind() == ErrorKind.MISSING || failure.kind() == ErrorKind.CORRUPT;
+    }
+
+    private CompletableFuture<Copy> readOnce(long slot) {
+        String key = SlotWrite.keyOf(slotKey(slot));
+        Long listed = dataSizes.get(slot);
+        CompletableFuture<Long> size = listed != null
+                ? CompletableFuture.completedFuture(listed)
+                : store().stat(key)
+                        .thenApply(stat -> stat.orElseThrow(
+                                        () -> new FreshetException(ErrorKind.MISSING, "The slot does not exist"))
+                                .sizeBytes());
+        return size.thenCompose(sizeBytes -> {
+            if (sizeBytes == 0 || sizeBytes > Integer.MAX_VALUE) {
+                throw new FreshetException(ErrorKind.CORRUPT, "The slot has " + sizeBytes + " bytes");
+            }
+            ByteBuffer bytes = ByteBuffer.allocate(sizeBytes.intValue());
+            return store().read(key, 0, bytes).thenApply(done -> verify(slot, bytes.flip()));
+        });
+    }
+
+    private Copy verify(long slot, ByteBuffer bytes) {
+        return new Copy(
+                bytes,
+                format.read(slotKey(slot), bytes.duplicate(), slot, (lsn, stream, epoch, base, end, payload) -> {}));
+    }
+
+    /**
+     * Puts a fence. Completes with true if the slot holds a fence and the store still has its mark, and with false if the owner's
+     * data came first.
+     */
+    CompletableFuture<Boolean> fence(SlotName name) {
+        long slot = name.key().slot();
+        return noting(verified.thenCompose(done -> retries.<PutOutcome>repeat(
+                        TRIES,
+                        () -> store().putIfAbsent(
+                                        SlotWrite.keyOf(name.key()),
+                                        format.fence(name).body())))
+                .thenCompose(outcome -> outcome == PutOutcome.CREATED
+                        ? CompletableFuture.completedFuture(true)
+                        : read(slot).thenApply(copy -> copy.content().isFence()))
+                .thenCompose(isFenced ->
+                        isFenced ? verifyMark().thenApply(done -> true) : CompletableFuture.completedFuture(false)));
+    }
+
+    /** Stores a verified copy. All data under a slot's key is the same, so the put needs no condition. */
+    CompletableFuture<Void> put(long slot, ByteBuffer bytes) {
+        return retries.<Void>repeat(TRIES, () -> store().put(SlotWrite.keyOf(slotKey(slot)), List.of(bytes)))
+                .thenRun(() -> dataSizes.put(slot, (long) bytes.remaining()));
+    }
+
+    private <T> CompletableFuture<T> noting(CompletableFuture<T> request) {
+        return request.whenComplete((result, error) -> problem = error == null
+                ? "available"
+                : String.valueOf(FreshetException.of(error).getMessage()));
+    }
+
+    private SlotKey slotKey(long slot) {
+        return new SlotKey(wal.brokerId(), wal.brokerEpoch(), slot);
+    }
+
+    /** The slots that are known to hold data, and their sizes. */
+    NavigableMap<Long, Long> dataSizes() {
+        return dataSizes;
+    }
+
+    void markSlow() {
+        isSlow = true;
+    }
+
+    boolean isSlow() {
+        return isSlow;
+    }
+
+    /** The place and the outcome of its last request. */
+    @Override
+    public String toString() {
+        return (expected == null ? stores.main().describe() : expected.uri()) + " (" + problem + ")";
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import io.freshet.common.FreshetException;
+import io.freshet.objectstore.ObjectStore;
+import org.jspecify.annotations.Nullable;
+
+/** One store to which a lane writes its slots, and whether the lane can rely on it. Used by the lane only. */
+final class SlotTarget {
+    /** The value of {@link #admission()} while copies in this store do not count. */
+    static final int NOT_ADMITTED = 0;
+
+    private static final int MAX_BACKLOG_SLOTS = 16;
+    private static final long MAX_BACKLOG_BYTES = 16L << 20;
+
+    private final ObjectStore store;
+    private final SlotDeletions deletions;
+    private final PutLatency latency = new PutLatency();
+    private int admissions;
+    private boolean isAdmitted;
+    private int backlogSlots;
+    private long backlogBytes;
+    private @Nullable FreshetException putFailure;
+
+    SlotTarget(ObjectStore store, SlotDeletions deletions) {
+        this.store = store;
+        this.deletions = deletions;
+    }
+
+    ObjectStore store() {
+        return store;
+    }
+
+    SlotDeletions deletions() {
+        return deletions;
+    }
+
+    PutLatency latency() {
+        return latency;
+    }
+
+    /** Copies that are put from now on count. */
+    void admit() {
+        admissions++;
+        isAdmitted = true;
+    }
+
+    /** The store has lost its contents: no copy that was put so far counts. */
+    void revoke() {
+        isAdmitted = false;
+    }
+
+    boolean isAdmitted() {
+        return isAdmitted;
+    }
+
+    /** Changes whenever earlier copies stop counting. */
+    int admission() {
+        return isAdmitted ? admissions : NOT_ADMITTED;
+    }
+
+    /** Accounts for requests that still hold the payloads of slots that the other stores have made durable. */
+    void addBacklog(int slots, long bytes) {
+        backlogSlots += slots;
+        backlogBytes += bytes;
+    }
+
+    boolean isBacklogged() {
+        return backlogSlots >= MAX_BACKLOG_SLOTS || backlogBytes >= MAX_BACKLOG_BYTES;
+    }
+
+    /** @param failure null if the put succeeded */
+    void putEnded(@Nullable FreshetException failure) {
+        putFailure = failure;
+    }
+
+    /** Why the last put failed, if it did. */
+    @Nullable
+    FreshetException putFailure() {
+        return putFailure;
+    }
+}

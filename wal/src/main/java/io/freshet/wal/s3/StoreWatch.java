@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.RetryLoop;
+import io.freshet.common.stream.WalPlacement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the marks of an express WAL's stores once a second, to learn which stores are unavailable and which have lost their contents.
+ *
+ * <p>Copies in a store that has lost its mark stop counting. The store is admitted again, under a new mark, when all slots that were
+ * acknowledged with its help have been trimmed and both the quorum and the cluster's object store have the new mark. A store that was
+ * unavailable when the WAL was opened is admitted in the same way.
+ *
+ * <p>Used by the lane only; {@link #statuses()} and {@link #outage()} may be called by any thread.
+ */
+final class StoreWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreWatch.class);
+    private static final long PERIOD_MS = 1_000;
+    private static final long RESPONSE_TIMEOUT_MS = 1_500;
+    private static final String EMPTIED = "it has lost its contents, and is used again after the next upload";
+
+    private final SlotLane.Parts parts;
+    private final WalStores stores;
+    private final SlotLane lane;
+    private final WalKey wal;
+    private final List<Watched> watched = new ArrayList<>();
+    private WalPlacement placement;
+    private boolean isNoting;
+    private volatile List<StoreStatus> statuses = List.of();
+
+    private static final class Watched {
+        private final int index;
+        private final SlotTarget target;
+        private boolean isAsking;
+        private long askedAtNs;
+        private long admitFromSlot;
+        private @Nullable String problem;
+
+        Watched(int index, SlotTarget target) {
+            this.index = index;
+            this.target = target;
+            this.problem = target.isAdmitted() ? null : "it has not responded since the WAL was opened";
+        }
+    }
+
+    StoreWatch(SlotLane.Parts parts, WalStores stores, WalPlacement placement, SlotLane lane) {
+        this.parts = parts;
+        this.stores = stores;
+        this.placement = placement;
+        this.lane = lane;
+        this.wal = new WalKey(parts.config().brokerId(), parts.config().brokerEpoch());
+        parts.slots().targets().all().forEach(target -> watched.add(new Watched(watched.size(), target)));
+    }
+
+    void start() {
+        publish();
+        parts.slots().retries().after(PERIOD_MS, this::tick);
+    }
+
+    private boolean isStopped() {
+        return lane.hasEnded() || lane.failure() != null;
+    }
+
+    private void tick() {
+        if (isStopped()) {
+            return;
+        }
+        long nowNs = parts.services().clock().nanoTime();
+        for (Watched store : watched) {
+            if (!store.isAsking) {
+                store.isAsking = true;
+                store.askedAtNs = nowNs;
+                ask(store).whenComplete((done, error) -> parts.slots().tasks().execute(() -> answered(store, error)));
+            } else if (TimeUnit.NANOSECONDS.toMillis(nowNs - store.askedAtNs) > RESPONSE_TIMEOUT_MS
+                    && store.target.isAdmitted()) {
+                store.problem = "it does not respond";
+            }
+        }
+        start();
+    }
+
+    private CompletableFuture<Void> ask(Watched store) {
+        SerialTasks tasks = parts.slots().tasks();
+        if (store.target.isAdmitted()) {
+            return StoreMarks.read(store.target.store()).thenAcceptAsync(mark -> compare(store, mark), tasks);
+        }
+        if (parts.trimmer().startLsn() < store.admitFromSlot) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return StoreMarks.claim(
+                        store.target.store(),
+                        stores.clusterId(),
+                        parts.services().randomness())
+                .thenComposeAsync(mark -> admit(store, mark), tasks);
+    }
+
+    private void answered(Watched store, @Nullable Throwable error) {
+        store.isAsking = false;
+        if (error != null) {
+            store.problem = FreshetException.of(error).getMessage();
+        }
+        if (!isStopped()) {
+            publish();
+        }
+    }
+
+    private void compare(Watched store, Optional<String> mark) {
+        if (mark.equals(Optional.of(placement.stores().get(store.index).mark()))) {
+            store.problem = null;
+            if (lane.slotsInFlight() == 0 && lane.endLsn() == parts.trimmer().startLsn()) {
+                store.target.putEnded(null); // no slot lacks a copy, and no put is coming that would show the recovery
+            }
+            return;
+        }
+        store.target.revoke();
+        store.admitFromSlot = lane.endLsn();
+        store.problem = EMPTIED;
+        lane.resumeSlots();
+    }
+
+    /** One store at a time, so that the placement in the object store is written in the order of its versions. */
+    private CompletableFuture<Void> admit(Watched store, String mark) {
+        if (isNoting || isStopped()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        for (Watched other : watched) {
+            if (other.index != store.index
+                    && placement.stores().get(other.index).mark().equals(mark)) {
+                throw StoreMarks.unusable(
+                        store.target.store(),
+                        "it is the same store as " + other.target.store().describe());
+            }
+        }
+        isNoting = true;
+        WalPlacement next = placement.withMark(store.index, mark);
+        placement = next;
+        return RetryLoop.start(() -> parts.registry().place(wal.brokerId(), wal.brokerEpoch(), next))
+                .thenCompose(noted -> WalNotes.writePlacement(stores.main(), wal.brokerId(), wal.brokerEpoch(), next))
+                .whenCompleteAsync(
+                        (done, error) -> noted(store, error == null),
+                        parts.slots().tasks());
+    }
+
+    private void noted(Watched store, boolean isNoted) {
+        isNoting = false;
+        if (isNoted) {
+            store.target.admit();
+            store.target.putEnded(null);
+            store.problem = null;
+            lane.resumeSlots();
+        }
+    }
+
+    private void publish() {
+        List<StoreStatus> before = statuses;
+        statuses = watched.stream()
+                .map(store ->
+                        new StoreStatus(placement.stores().get(store.index).uri(), problem(store)))
+                .toList();
+        for (int i = 0; i < watched.size(); i++) {
+            StoreStatus now = statuses.get(i);
+            boolean wasAvailable = before.isEmpty() || before.get(i).isAvailable();
+            if (wasAvailable && !now.isAvailable()) {
+                LOG.warn("Store {} of {} is unavailable: {}", now.uri(), wal, now.problem());
+            } else if (!wasAvailable && now.isAvailable()) {
+                LOG.info("Store {} of {} is available again", now.uri(), wal);
+            }
+        }
+    }
+
+    private static @Nullable String problem(Watched store) {
+        if (store.problem != null) {
+            return store.problem;
+        }
+        FreshetException putFailure = store.target.putFailure();
+        if (putFailure != null) {
+            return putFailure.getMessage();
+        }
+        return store.target.isBacklogged() ? "it is too slow to receive every slot" : null;
+    }
+
+    List<StoreStatus> statuses() {
+        return statuses;
+    }
+
+    int availableStores() {
+        return (int) statuses.stream().filter(StoreStatus::isAvailable).count();
+    }
+
+    /** Why no slot can be acknowledged, if too few stores are available. */
+    Optional<FreshetException> outage() {
+        List<String> problems = statuses.stream()
+                .filter(status -> !status.isAvailable())
+                .map(status -> status.uri() + " (" + status.problem() + ")")
+                .toList();
+        if (WalPlacement.EXPRESS_STORES - problems.size() >= WalPlacement.EXPRESS_QUORUM) {
+            return Optional.empty();
+        }
+        return Optional.of(new FreshetException(
+                ErrorKind.UNAVAILABLE,
+                "The express WAL needs two of its three stores, but these are unavailable: "
+                        + String.join("; ", problems) + ". Writes to it wait until a second store is available"));
+    }
+}

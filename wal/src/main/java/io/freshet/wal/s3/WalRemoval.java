@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import io.freshet.common.FreshetException;
+import io.freshet.common.stream.ObjectKeys;
+import io.freshet.common.stream.WalState;
+import io.freshet.common.stream.WalStore;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.ObjectStore.DeleteOutcome;
+import io.freshet.objectstore.ObjectStore.ObjectStat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the objects of sealed WALs. Only the cluster's object store is waited for: what stays in another store, because it is
+ * unavailable or has a new mark, is left to the orphan sweep. Used by tasks only.
+ */
+final class WalRemoval {
+    private static final Logger LOG = LoggerFactory.getLogger(WalRemoval.class);
+    private static final int TRIES = 10;
+    private static final int MAX_KEYS = 1000;
+
+    private final WalStores stores;
+    private final LaneRetries retries;
+
+    WalRemoval(WalStores stores, LaneRetries retries) {
+        this.stores = stores;
+        this.retries = retries;
+    }
+
+    /** Deletes the slots below the end. The fences at the end and the notes stay. */
+    CompletableFuture<Void> deleteSlots(WalState wal) {
+        List<String> keys = LongStream.range(wal.startSlot(), wal.sealedEndSlot())
+                .mapToObj(slot -> key(wal, slot))
+                .toList();
+        inOwnStores(wal, store -> delete(wal, store, keys));
+        return wal.placement().isMain() || wal.isExpress()
+                ? delete(wal, stores.main(), keys)
+                : CompletableFuture.completedFuture(null);
+    }
+
+    /** Deletes everything that is left of a retired WAL. */
+    CompletableFuture<Void> deleteAll(WalState wal) {
+        inOwnStores(wal, store -> deleteListed(wal, store));
+        List<String> notes = wal.placement().isMain()
+                ? List.of()
+                : List.of(
+                        ObjectKeys.walPlacementKey(wal.brokerId(), wal.brokerEpoch()),
+                        ObjectKeys.walEndKey(wal.brokerId(), wal.brokerEpoch()));
+        return deleteListed(wal, stores.main()).thenCompose(done -> delete(wal, stores.main(), notes));
+    }
+
+    /** The object whose age is that of the WAL's end; empty if there is none, or if its store is unavailable. */
+    CompletableFuture<Optional<ObjectStat>> statEnd(WalState wal) {
+        if (wal.isExpress()) {
+            return retries.repeat(
+                    TRIES, () -> stores.main().stat(ObjectKeys.walEndKey(wal.brokerId(), wal.brokerEpoch())));
+        }
+        SingleStoreSlots slots = new SingleStoreSlots(wal, stores, retries);
+        CompletableFuture<Optional<ObjectStat>> fence =
+                retries.repeat(TRIES, () -> slots.store().stat(key(wal, wal.sealedEndSlot())));
+        return wal.placement().isMain() ? fence : fence.exceptionally(error -> Optional.empty());
+    }
+
+    private void inOwnStores(WalState wal, Function<ObjectStore, CompletableFuture<Void>> deletion) {
+        for (WalStore own : wal.placement().stores()) {
+            if (own.isMarked()) {
+                retries.verified(TRIES, () -> StoreMarks.verify(stores.open(own.uri()), own))
+                        .thenCompose(verified -> deletion.apply(stores.open(own.uri())))
+                        .exceptionally(error -> {
+                            LOG.info(
+                                    "Did not delete the slots of {} from {}: {}",
+                                    WalKey.of(wal),
+                                    own.uri(),
+                                    FreshetException.of(error).getMessage());
+                            return null;
+                        });
+            }
+        }
+    }
+
+    private CompletableFuture<Void> deleteListed(WalState wal, ObjectStore store) {
+        return new SlotListing(store, retries)
+                .list(wal.brokerId(), wal.brokerEpoch(), 0)
+                .thenCompose(left -> delete(
+                        wal,
+                        store,
+                        left.keySet().stream().map(slot -> key(wal, slot)).toList()));
+    }
+
+    private CompletableFuture<Void> delete(WalState wal, ObjectStore store, List<String> keys) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < keys.size(); from += MAX_KEYS) {
+            List<String> batch = keys.subList(from, Math.min(keys.size(), from + MAX_KEYS));
+            done = done.thenCompose(former -> retries.repeat(TRIES, () -> store.delete(batch)))
+                    .thenAccept(outcome -> logFailures(wal, outcome));
+        }
+        return done;
+    }
+
+    private static void logFailures(WalState wal, DeleteOutcome outcome) {
+        if (!outcome.failed().isEmpty()) {
+            LOG.warn(
+                    "Failed to delete {} slots of {} ({}); the orphan sweeper will retry",
+                    outcome.failed().size(),
+                    WalKey.of(wal),
+                    outcome.failed().values().iterator().next());
+        }
+    }
+
+    private static String key(WalState wal, long slot) {
+        return ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), slot);
+    }
+}

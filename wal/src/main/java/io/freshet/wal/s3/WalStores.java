@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.objectstore.ObjectStore;
+import java.util.function.Function;
+
+/**
+ * The stores that can hold the slots of a cluster's WALs. None of them is closed by its users.
+ *
+ * @param main the cluster's object store
+ * @param opener the store for the URI in a {@link WalPlacement}. It must not block, and may throw {@link FreshetException}
+ * @param clusterId written into the marks of the stores, so that two clusters cannot share one
+ * @param ownerLeaseMs the maximum time for which a broker acknowledges writes to an express WAL after the quorum has fenced it
+ */
+public record WalStores(ObjectStore main, Function<String, ObjectStore> opener, String clusterId, long ownerLeaseMs) {
+    /** For a process that can reach only the cluster's object store. */
+    public static WalStores of(ObjectStore main) {
+        return new WalStores(main, WalStores::unknown, "", 0);
+    }
+
+    private static ObjectStore unknown(String uri) {
+        throw new FreshetException(
+                ErrorKind.UNAVAILABLE, "The WAL store " + uri + " is not configured in this process");
+    }
+
+    public ObjectStore open(String uri) {
+        return opener.apply(uri);
+    }
+}
