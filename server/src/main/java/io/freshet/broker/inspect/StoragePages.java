@@ -3,6 +3,7 @@ package io.freshet.broker.inspect;
 
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.common.stream.WalStore;
 import java.util.List;
 
 /** The JSON documents of the pages under {@code /api/storage}; both ends of the wire use these types. */
@@ -73,6 +74,23 @@ public final class StoragePages {
      * @param startSlot first slot that may hold records which no object holds
      * @param sealedEndSlot where it ends; −1 while it is not sealed
      * @param acknowledgedEndSlot end of what was acknowledged; −1 if this node does not write it
+     * @param lane {@code s3} or {@code express}
+     * @param registration the owner's broker epoch; {@code brokerEpoch} is the epoch in the WAL's keys, which also encodes the lane
+     * @param stores empty if the slots are in the cluster's object store
+     * @param ownerAlive whether the registration that owns it is current and not fenced
      */
-    public record Wal(int brokerId, long brokerEpoch, long startSlot, long sealedEndSlot, long acknowledgedEndSlot) {}
+    public record Wal(
+            int brokerId,
+            long brokerEpoch,
+            long startSlot,
+            long sealedEndSlot,
+            long acknowledgedEndSlot,
+            String lane,
+            long registration,
+            List<WalStore> stores,
+            boolean ownerAlive) {
+        public Wal {
+            stores = stores == null ? List.of() : stores; // a node of an earlier version omits the field
+        }
+    }
 }

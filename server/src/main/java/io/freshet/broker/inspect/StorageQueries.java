@@ -12,6 +12,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.StreamState;
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.Manifests;
 import io.freshet.metadata.MetadataNode;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 
 /**
@@ -130,9 +132,18 @@ public final class StorageQueries {
                         wal.brokerEpoch(),
                         wal.startSlot(),
                         wal.sealedEndSlot(),
-                        now.acknowledgedEndSlot.applyAsLong(wal)))
+                        now.acknowledgedEndSlot.applyAsLong(wal),
+                        WalEpochs.lane(wal.brokerEpoch()),
+                        wal.registration(),
+                        wal.placement().stores(),
+                        isOwnerAlive(now, wal)))
                 .toList();
         return new StoragePages.Wals(found, found.size() == limit);
+    }
+
+    private static boolean isOwnerAlive(Parts now, WalState wal) {
+        BrokerRegistration owner = now.metadata.image().cluster().broker(wal.brokerId());
+        return owner != null && owner.epoch() == wal.registration() && !owner.fenced();
     }
 
     private static StoragePages.Topic topic(Parts now, String name) {

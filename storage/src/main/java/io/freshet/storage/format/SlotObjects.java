@@ -121,14 +121,15 @@ public final class SlotObjects implements SlotFormat {
             visit(index, segment, whole, lsn, visitor);
         }
         SlotName name = new SlotName(key, index.footer().brokerId(), index.objectId());
-        return new SlotContent(name, isFence, index.blocks().size(), acknowledgedSlots(index));
+        return new SlotContent(name, isFence, index.blocks().size(), acknowledgedSlots(index.segments()));
     }
 
-    private static long acknowledgedSlots(ObjectIndex index) {
-        if (index.segments().isEmpty()) {
+    /** The end of the acknowledged slots that a slot with these segments records, or {@link SlotContent#NOT_NOTED}. */
+    public static long acknowledgedSlots(List<SegmentTrailer> segments) {
+        if (segments.isEmpty()) {
             return SlotContent.NOT_NOTED;
         }
-        byte[] note = index.segments().get(0).checkpoint().producerState();
+        byte[] note = segments.get(0).checkpoint().producerState();
         return note.length == Long.BYTES ? ByteBuffer.wrap(note).getLong() : SlotContent.NOT_NOTED;
     }
 

@@ -2,6 +2,7 @@
 package io.freshet.storage.inspect;
 
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.storage.format.ObjectParts;
 import io.freshet.storage.format.SlotObjects;
 import io.freshet.storage.format.SlotObjects.SlotKind;
@@ -49,7 +50,9 @@ public sealed interface ObjectName {
         }
         Optional<SlotKind> kind = SlotObjects.kind(slot.key(), header.slotTag());
         String named = "broker " + slot.key().brokerId() + ", epoch "
-                + slot.key().brokerEpoch() + ", slot " + slot.key().slot();
+                + WalEpochs.registration(slot.key().brokerEpoch())
+                + (WalEpochs.isExpress(slot.key().brokerEpoch()) ? ", express slot " : ", slot ")
+                + slot.key().slot();
         if (kind.isEmpty()) {
             return Optional.of("its slot tag " + tag + " does not match its key (" + named + ")");
         }

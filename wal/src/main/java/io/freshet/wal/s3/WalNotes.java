@@ -24,6 +24,7 @@ import java.util.function.Function;
 public final class WalNotes {
     private static final String END = "end ";
     private static final String VERSION = "version ";
+    private static final String HOME = "home ";
     private static final String STORE = "store ";
     private static final String NO_MARK = "-";
 
@@ -58,7 +59,7 @@ public final class WalNotes {
 
     public static CompletableFuture<Void> writePlacement(
             ObjectStore main, int brokerId, long walEpoch, WalPlacement placement) {
-        List<String> lines = new ArrayList<>(List.of(VERSION + placement.version()));
+        List<String> lines = new ArrayList<>(List.of(VERSION + placement.version(), HOME + main.describe()));
         for (WalStore store : placement.stores()) {
             lines.add(STORE + (store.isMarked() ? store.mark() : NO_MARK) + " " + store.uri());
         }
@@ -71,9 +72,14 @@ public final class WalNotes {
         return read(main, ObjectKeys.walPlacementKey(brokerId, walEpoch), WalNotes::decodePlacement);
     }
 
+    /** The location of the object store to which the placement was written. In a copy of that store, it is that of the original. */
+    public static CompletableFuture<Optional<String>> readHome(ObjectStore main, int brokerId, long walEpoch) {
+        return read(main, ObjectKeys.walPlacementKey(brokerId, walEpoch), lines -> value(lines.get(1), HOME));
+    }
+
     private static WalPlacement decodePlacement(List<String> lines) {
         List<WalStore> stores = new ArrayList<>();
-        for (String line : lines.subList(1, lines.size())) {
+        for (String line : lines.subList(2, lines.size())) {
             String[] fields = value(line, STORE).split(" ", 2);
             stores.add(new WalStore(fields[1], fields[0].equals(NO_MARK) ? "" : fields[0]));
         }
