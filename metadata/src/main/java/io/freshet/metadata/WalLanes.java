@@ -26,6 +26,9 @@ public record WalLanes(
     /** Name of the lane that only its own broker can read. */
     public static final String BLOCK = "block";
 
+    public static final String S3 = "s3";
+    public static final String EXPRESS = "express";
+
     public static final WalLanes NONE = new WalLanes(List.of(), null, null);
 
     private static final String BLOCK_MARK = BLOCK + "@";
@@ -50,6 +53,16 @@ public record WalLanes(
 
     public WalLanes in(@Nullable StoreMark newStore) {
         return new WalLanes(names, block, newStore);
+    }
+
+    /** Whether any broker can take over a WAL of this lane. */
+    public static boolean isShared(@Nullable String lane) {
+        return S3.equals(lane) || EXPRESS.equals(lane);
+    }
+
+    /** The lane that a broker with the lanes {@code names}, at least one, uses for a topic whose {@code wal.lane} is {@code named}. */
+    public static String effective(List<String> names, @Nullable String named) {
+        return named != null && names.contains(named) ? named : names.get(0);
     }
 
     /** Whether the block lane may hold records that no object holds. */

@@ -68,19 +68,44 @@ public final class ObjectStores {
             String uri, MeterRegistry meters, Clock clock, Scheduler scheduler, Randomness randomness) {
         StoreUri parsed = StoreUri.parse(uri);
         RequestMeter meter = new RequestMeter(meters, clock);
-        RetryPolicy policy = policyOf(parsed);
+        RetryPolicy policy = policyOf(parsed, RetryPolicy.STANDARD);
         Retries retries = new Retries(policy, scheduler, randomness, meter);
-        StoreDriver driver = switch (parsed.scheme()) {
+        return new RetryingObjectStore(
+                new MeteredDriver(driver(parsed, retries, meter, clock), meter), retries, randomness);
+    }
+
+    /**
+     * Opens a store for WAL slots without blocking. Its defaults are {@code attemptTimeoutMs=2000}, {@code maxAttempts=3} and {@code
+     * pace=false}, and its metrics are {@code freshet.wal.store.*}.
+     */
+    static ObjectStore openForWal(
+            String uri, MeterRegistry meters, Clock clock, Scheduler scheduler, Randomness randomness) {
+        StoreUri given = StoreUri.parse(uri);
+        StoreUri parsed = switch (given.scheme()) {
+            case "file" -> given.withDefault("pace", "false");
+            case "s3" -> given.withDefault("attemptTimeoutMs", "2000");
+            default -> given;
+        };
+        String name = address(uri).name();
+        RequestMeter meter = RequestMeter.ofWalStore(meters, clock, name);
+        Retries retries = new Retries(policyOf(parsed, RetryPolicy.FAST), scheduler, randomness, meter);
+        StoreDriver driver =
+                new DetachedDriver(name, parsed.scheme().equals("s3"), () -> driver(parsed, retries, meter, clock));
+        return new RetryingObjectStore(new MeteredDriver(driver, meter), retries, randomness);
+    }
+
+    private static StoreDriver driver(StoreUri parsed, Retries retries, RequestMeter meter, Clock clock) {
+        return switch (parsed.scheme()) {
             case "file" -> FileDriver.open(fileSettings(parsed), clock);
             case "s3" -> S3Driver.open(s3Settings(parsed), retries, meter);
             default -> new MemoryDriver(memoryName(parsed), clock);
         };
-        return new RetryingObjectStore(new MeteredDriver(driver, meter), retries, randomness);
     }
 
     /** Where other programs find the objects of the store that {@code uri} names; INVALID if it is malformed. */
     public static StoreAddress address(String uri) {
         StoreUri parsed = StoreUri.parse(uri);
+        policyOf(parsed, RetryPolicy.STANDARD);
         return switch (parsed.scheme()) {
             case "file" ->
                 StoreAddress.of(
@@ -103,8 +128,7 @@ public final class ObjectStores {
         return new RetryingObjectStore(new MeteredDriver(ownedDriver, meter), retries, randomness);
     }
 
-    private static RetryPolicy policyOf(StoreUri uri) {
-        RetryPolicy standard = RetryPolicy.STANDARD;
+    private static RetryPolicy policyOf(StoreUri uri, RetryPolicy standard) {
         int attempts = uri.number("maxAttempts", standard.maxAttempts(), 1, 100);
         return new RetryPolicy(attempts, standard.firstDelayMs(), standard.maxDelayMs());
     }

@@ -21,6 +21,19 @@ public record StoreAddress(
         boolean isPathStyle,
         Optional<String> encryption,
         Optional<String> kmsKey) {
+    /** The location and the server, which together identify the store. Contains no credentials. */
+    public String name() {
+        return location
+                + endpoint.map(uri -> " at " + uri.getScheme() + "://" + uri.getHost()
+                                + (uri.getPort() < 0 ? "" : ":" + uri.getPort()))
+                        .orElse("");
+    }
+
+    /** Whether it is in a directory bucket of S3 Express One Zone, which AWS recognizes by the name too. */
+    public boolean isDirectoryBucket() {
+        return location.matches("s3://[^/]+--x-s3(/.*)?");
+    }
+
     static StoreAddress of(String location) {
         return new StoreAddress(
                 location, Optional.empty(), Optional.empty(), false, Optional.empty(), Optional.empty());

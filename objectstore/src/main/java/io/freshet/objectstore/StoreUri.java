@@ -66,6 +66,13 @@ record StoreUri(String scheme, String target, Map<String, String> parameters) {
         }
     }
 
+    /** With {@code value} for a parameter that is not set. */
+    StoreUri withDefault(String name, String value) {
+        Map<String, String> all = new LinkedHashMap<>(parameters);
+        all.put(name, text(name).orElse(value));
+        return new StoreUri(scheme, target, all);
+    }
+
     /** Refuses every parameter whose name is not in {@code known}. */
     void requireOnly(Set<String> known) {
         for (String name : parameters.keySet()) {

@@ -57,7 +57,7 @@ final class ConfigReference {
                 |---|---|
                 | A likely misspelling of a key for storage, retention, listeners, the quorum or security | Startup fails, and the error suggests the known key. |
                 | A likely misspelling of another key, or a key of a client or a topic | Ignored, with a warning. |
-                | An unknown key with a Freshet prefix (`storage.`, `wal.`, `cache.`, `http.`, `balance.`, `cost.`, `freshet.`) | Startup fails. |
+                | An unknown key with a Freshet prefix (`storage.`, `wal.`, `cache.`, `http.`, `balance.`, `cost.`, `freshet.`, `table.`, `metadata.mirror`) | Startup fails. |
                 | A key of an older Kafka version or of a plugin | Accepted, with a warning that it has no effect. |
                 | A Kafka key for replication, log segment files or cleaner threads | Accepted, but has no effect. |
 

@@ -80,7 +80,8 @@ public final class ServerConfig {
                 endpoints(SocketServerConfigs.LISTENERS_CONFIG),
                 advertises() ? endpoints(ADVERTISED) : List.of());
         checkListeners();
-        this.wal = WalSettings.of(kafka);
+        this.wal = WalSettings.of(kafka, storageUri());
+        List.of(WalKeys.S3, WalKeys.EXPRESS).forEach(lane -> wal.pacing(kafka, lane));
         checkTakeover();
         this.httpListener = httpAddress(FreshetKeys.HTTP_LISTENER);
         this.registryListener = httpAddress(FreshetKeys.REGISTRY_LISTENER);

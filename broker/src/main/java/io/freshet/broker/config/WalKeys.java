@@ -22,6 +22,10 @@ public final class WalKeys {
     public static final String BLOCK = "block";
     /** Name of the lane on the object store. */
     public static final String S3 = "s3";
+    /** Name of the lane on three stores, two of which acknowledge each write. */
+    public static final String EXPRESS = "express";
+
+    static final List<String> LANES = List.of(BLOCK, S3, EXPRESS);
 
     public static final String WAL_LANES = "wal.lanes";
     /** Also the name of the topic configuration that overrides it. */
@@ -29,7 +33,8 @@ public final class WalKeys {
 
     public static final String WAL_LANE_DOC =
             "The write-ahead log (WAL) to which the topic's records are written before they are acknowledged: block"
-                    + " (a local file or raw device) or s3 (the object store; no local disk is required). A change"
+                    + " (a local file or raw device), s3 (the object store; no local disk is required) or express (three"
+                    + " low-latency stores; no local disk is required). A change"
                     + " takes effect immediately, without interrupting clients.";
 
     public static final String WAL_TAKEOVER_PATH = "wal.takeover.path";
@@ -37,6 +42,12 @@ public final class WalKeys {
     public static final String TAKEOVER_BROKER = "{broker}";
 
     public static final String WAL_BLOCK_ABANDON = "wal.block.abandon";
+
+    public static final String WAL_S3_URI = "wal.s3.uri";
+    public static final String WAL_S3_PACING = "wal.s3.pacing";
+    static final String PACING_AUTO = "auto";
+    static final String PACING_STANDARD = "standard";
+    static final String PACING_FAST = "fast";
 
     public static final String WAL_S3_CAPACITY_BYTES = "wal.s3.capacity.bytes";
     public static final String WAL_S3_BATCH_BYTES = "wal.s3.batch.bytes";
@@ -59,16 +70,16 @@ public final class WalKeys {
                         WAL_LANES,
                         LIST,
                         List.of(BLOCK, S3),
-                        ConfigDef.ValidList.in(BLOCK, S3),
+                        ConfigDef.ValidList.in(BLOCK, S3, EXPRESS),
                         HIGH,
-                        "The write-ahead logs (WALs) that this broker runs: block, s3 or both. A WAL that is not"
+                        "The write-ahead logs (WALs) that this broker runs: any of block, s3 and express. A WAL that is not"
                                 + " listed is still opened while it may contain records from an earlier run, but no"
                                 + " topic writes to it.")
                 .define(
                         WAL_LANE,
                         STRING,
                         BLOCK,
-                        ValidString.in(BLOCK, S3),
+                        ValidString.in(BLOCK, S3, EXPRESS),
                         HIGH,
                         "The default WAL for topics that do not set the topic configuration wal.lane.");
         definition.define(
@@ -90,7 +101,28 @@ public final class WalKeys {
                 "The block WALs whose records are permanently discarded, as <id>:<generation>. A startup that fails"
                         + " because of such a WAL reports the value to use. Each value identifies one WAL as of one"
                         + " startup, so it has no effect on later startups.");
-        return addS3To(definition);
+        return ExpressKeys.addTo(addS3To(addS3StoreTo(definition)));
+    }
+
+    private static ConfigDef addS3StoreTo(ConfigDef definition) {
+        return definition
+                .define(
+                        WAL_S3_URI,
+                        STRING,
+                        "",
+                        MEDIUM,
+                        "A separate store for the S3 WAL, with the syntax of storage.uri. Records that have not yet"
+                                + " been uploaded are only as durable as this store. If empty, the S3 WAL is in the"
+                                + " cluster's object store.")
+                .define(
+                        WAL_S3_PACING,
+                        STRING,
+                        PACING_AUTO,
+                        ValidString.in(PACING_AUTO, PACING_STANDARD, PACING_FAST),
+                        MEDIUM,
+                        "Selects the defaults of the S3 WAL's batch, latency, request and hedging keys: standard for"
+                                + " those listed here, fast for those of the corresponding wal.express keys. With"
+                                + " auto, pacing is fast if wal.s3.uri is an S3 directory bucket.");
     }
 
     private static ConfigDef addS3To(ConfigDef definition) {
@@ -103,7 +135,7 @@ public final class WalKeys {
                         MEDIUM,
                         "Appends to the S3 WAL wait when it holds this many bytes that have not yet been uploaded to"
                                 + " data objects. If not set, the default is reduced to fit in cache.tail.bytes"
-                                + " together with the block WAL.")
+                                + " together with the other WALs.")
                 .define(
                         WAL_S3_BATCH_BYTES,
                         INT,
@@ -169,7 +201,7 @@ public final class WalKeys {
                         24 * 3_600_000L,
                         atLeast(1000),
                         LOW,
-                        "How long the fence object of a stopped broker's S3 WAL is retained, in milliseconds. Must"
+                        "How long the fence object of a stopped broker's S3 or express WAL is retained, in milliseconds. Must"
                                 + " be longer than any request can remain in flight.");
     }
 }

@@ -3,6 +3,7 @@ package io.freshet.broker.config;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,15 +14,22 @@ import java.util.Set;
  * @param lanes their names, without repetition
  * @param defaultLane the one of topics that name none; one of {@code lanes}
  * @param blockCapacityBytes size of the block lane
- * @param s3CapacityBytes bytes that the s3 lane may hold; fits into the tail cache beside the block lane if both are run
+ * @param s3CapacityBytes bytes that the S3 WAL may hold. The WALs that are run fit into the tail cache together
+ * @param expressCapacityBytes the same for the express WAL
  * @param givenUp words of block WALs that the operator gives up
  */
 public record WalSettings(
-        List<String> lanes, String defaultLane, long blockCapacityBytes, long s3CapacityBytes, Set<String> givenUp) {
-    private static final long LEAST_S3_BYTES = 8L << 20;
+        List<String> lanes,
+        String defaultLane,
+        long blockCapacityBytes,
+        long s3CapacityBytes,
+        long expressCapacityBytes,
+        WalUris uris,
+        Set<String> givenUp) {
+    private static final long MIN_CAPACITY_BYTES = 8L << 20;
 
-    /** Fails with INVALID if the default lane is not run, or the lanes do not fit into the tail cache. */
-    static WalSettings of(KafkaSettings kafka) {
+    /** Fails with INVALID if the default lane is not run, the stores are unsuitable, or the lanes do not fit into the tail cache. */
+    static WalSettings of(KafkaSettings kafka, String storageUri) {
         List<String> lanes = List.copyOf(new LinkedHashSet<>(kafka.getList(WalKeys.WAL_LANES)));
         String defaultLane = kafka.getString(WalKeys.WAL_LANE);
         if (!lanes.contains(defaultLane)) {
@@ -36,53 +44,121 @@ public record WalSettings(
                 - kafka.getLong(FreshetKeys.STORAGE_UPLOAD_BYTES)
                 - (lanes.contains(WalKeys.BLOCK) ? blockBytes : 0);
         if (room < 0) {
-            throw tooSmall(kafka, FreshetKeys.WAL_CAPACITY_BYTES + " plus " + FreshetKeys.STORAGE_UPLOAD_BYTES);
+            throw tooSmall(kafka, List.of(WalKeys.BLOCK));
         }
-        long s3Bytes = kafka.getLong(WalKeys.WAL_S3_CAPACITY_BYTES);
-        if (lanes.contains(WalKeys.S3) && s3Bytes > room) {
-            boolean isGiven = kafka.originals().containsKey(WalKeys.WAL_S3_CAPACITY_BYTES);
-            if (isGiven || room < LEAST_S3_BYTES) {
-                throw tooSmall(
-                        kafka,
-                        (lanes.contains(WalKeys.BLOCK) ? FreshetKeys.WAL_CAPACITY_BYTES + " plus " : "")
-                                + WalKeys.WAL_S3_CAPACITY_BYTES + " plus " + FreshetKeys.STORAGE_UPLOAD_BYTES);
-            }
-            s3Bytes = room;
+        Claim s3 = Claim.of(kafka, WalKeys.WAL_S3_CAPACITY_BYTES, lanes.contains(WalKeys.S3));
+        Claim express = Claim.of(kafka, ExpressKeys.CAPACITY_BYTES, lanes.contains(WalKeys.EXPRESS));
+        if (s3.minBytes + express.minBytes > room) {
+            throw tooSmall(kafka, lanes);
         }
         return new WalSettings(
-                lanes, defaultLane, blockBytes, s3Bytes, Set.copyOf(kafka.getList(WalKeys.WAL_BLOCK_ABANDON)));
+                lanes,
+                defaultLane,
+                blockBytes,
+                s3.share(room, express),
+                express.share(room, s3),
+                WalUris.of(kafka, storageUri),
+                Set.copyOf(kafka.getList(WalKeys.WAL_BLOCK_ABANDON)));
     }
 
-    private static FreshetException tooSmall(KafkaSettings kafka, String sum) {
+    /** The room that a WAL needs and the room that it can use; none if it is not opened. */
+    private record Claim(long capacityBytes, long minBytes, long maxBytes) {
+        static Claim of(KafkaSettings kafka, String key, boolean isOpened) {
+            long bytes = kafka.getLong(key);
+            return isOpened && kafka.originals().containsKey(key)
+                    ? new Claim(bytes, bytes, bytes)
+                    : upTo(bytes, isOpened);
+        }
+
+        static Claim upTo(long bytes, boolean isOpened) {
+            return isOpened ? new Claim(bytes, MIN_CAPACITY_BYTES, bytes) : new Claim(bytes, 0, 0);
+        }
+
+        /** Half of the room, and what the other WAL does not use, within the bounds of both. */
+        long share(long room, Claim other) {
+            long otherBytes = Math.max(other.minBytes, Math.min(other.maxBytes, room - Math.min(maxBytes, room / 2)));
+            return maxBytes == 0 ? capacityBytes : Math.max(minBytes, Math.min(maxBytes, room - otherBytes));
+        }
+    }
+
+    private static FreshetException tooSmall(KafkaSettings kafka, List<String> lanes) {
+        List<String> keys = new ArrayList<>();
+        for (String lane : WalKeys.LANES) {
+            if (lanes.contains(lane)) {
+                keys.add(
+                        lane.equals(WalKeys.BLOCK)
+                                ? FreshetKeys.WAL_CAPACITY_BYTES
+                                : "wal." + lane + ".capacity.bytes");
+            }
+        }
+        keys.add(FreshetKeys.STORAGE_UPLOAD_BYTES);
         return new FreshetException(
                 ErrorKind.INVALID,
                 FreshetKeys.CACHE_TAIL_BYTES + "=" + kafka.getLong(FreshetKeys.CACHE_TAIL_BYTES) + " is less than "
-                        + sum
+                        + String.join(" plus ", keys)
                         + ", so full WALs could not be recovered. Increase the cache size, reduce the other"
                         + " values, or enable fewer lanes in "
                         + WalKeys.WAL_LANES);
     }
 
     /**
-     * What the s3 lane may hold beside the block WAL that is there, which may be larger than configured, or not be run and still have
+     * What the other WALs may hold beside the block WAL that is there, which may be larger than configured, or not be run and still have
      * records: all lanes must fit into the tail cache.
      *
-     * @param opensS3 whether there is an s3 lane
+     * @param opensS3 whether there is an S3 WAL
      * @throws FreshetException INVALID if there is no room
      */
-    public long s3CapacityBeside(long blockWalBytes, long tailCacheBytes, boolean opensS3) {
+    public WalSettings beside(long blockWalBytes, long tailCacheBytes, boolean opensS3) {
         long room = tailCacheBytes - blockWalBytes;
-        long least = opensS3 ? LEAST_S3_BYTES : 0;
+        Claim s3 = Claim.upTo(s3CapacityBytes, opensS3);
+        Claim express = Claim.upTo(expressCapacityBytes, runs(WalKeys.EXPRESS));
+        long least = s3.minBytes + express.minBytes;
         if (room < least) {
+            String others = express.minBytes == 0 ? "the S3 WAL" : "the other WALs";
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "The existing block WAL can hold " + blockWalBytes + " bytes, but "
                             + FreshetKeys.CACHE_TAIL_BYTES
                             + "=" + tailCacheBytes + " is too small for that"
-                            + (opensS3 ? " plus " + least + " bytes for the S3 WAL" : "") + ". Increase it to at least "
+                            + (least > 0 ? " plus " + least + " bytes for " + others : "")
+                            + ". Increase it to at least "
                             + (blockWalBytes + least));
         }
-        return Math.min(s3CapacityBytes, room);
+        return new WalSettings(
+                lanes,
+                defaultLane,
+                blockCapacityBytes,
+                s3.share(room, express),
+                express.share(room, s3),
+                uris,
+                givenUp);
+    }
+
+    /**
+     * Whether the broker opens an S3 WAL. Opening an S3 or express WAL seals the earlier ones of both kinds.
+     *
+     * @param hasEarlierWals whether the quorum lists S3 or express WALs of this broker
+     */
+    public boolean opensS3(boolean hasEarlierWals) {
+        return runs(WalKeys.S3) || (hasEarlierWals && !runs(WalKeys.EXPRESS));
+    }
+
+    /** @param lane {@link WalKeys#S3} or {@link WalKeys#EXPRESS} */
+    public long capacityBytes(String lane) {
+        return lane.equals(WalKeys.EXPRESS) ? expressCapacityBytes : s3CapacityBytes;
+    }
+
+    /** The stores of the S3 or express WAL. An S3 WAL that is opened only for recovery is in the cluster's object store. */
+    public List<String> urisOf(String lane) {
+        if (!runs(lane)) {
+            return List.of();
+        }
+        return lane.equals(WalKeys.EXPRESS) ? uris.express() : uris.s3();
+    }
+
+    /** The pacing of the S3 or express WAL. */
+    public WalPacing pacing(KafkaSettings kafka, String lane) {
+        return WalPacing.of(kafka, lane, urisOf(lane), capacityBytes(lane));
     }
 
     public boolean runs(String lane) {

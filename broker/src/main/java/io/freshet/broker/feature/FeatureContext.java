@@ -22,6 +22,7 @@ import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.log.PeerRequests;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.storage.StreamStorage;
+import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -48,9 +49,10 @@ public record FeatureContext(
     /**
      * Where this broker stores records.
      *
+     * @param walStores opens the stores in the placement of any broker's WAL
      * @param brokerEpoch identifies this registration of the broker, and its S3 WAL
      */
-    public record Storage(ObjectStore store, StreamStorage streams, long brokerEpoch) {}
+    public record Storage(ObjectStore store, WalStores walStores, StreamStorage streams, long brokerEpoch) {}
 
     /**
      * The partitions that this broker leads.

@@ -74,7 +74,7 @@ class MemoryDefaultsTest {
 
         ServerConfig config = ServerConfig.withMemory(given, 1792 * MIB, 512L);
 
-        assertThat(config.wal().s3CapacityBeside(512 * MIB, config.tailCacheBytes(), true))
+        assertThat(config.wal().beside(512 * MIB, config.tailCacheBytes(), true).s3CapacityBytes())
                 .isEqualTo(224 * MIB);
         assertThat(ServerConfig.withMemory(given, 672 * MIB, 256L).tailCacheBytes())
                 .isEqualTo(336 * MIB);

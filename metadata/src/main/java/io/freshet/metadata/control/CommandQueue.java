@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.FreshetVersion;
+import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.log.MetadataLog;
 import io.freshet.metadata.record.MetadataLogSerde;
 import io.freshet.metadata.record.OwnRecord;
@@ -170,9 +171,9 @@ public final class CommandQueue {
         return proven;
     }
 
-    /** Brokers whose WALs lie in the store alone are stopped by fences there. */
+    /** Brokers whose WALs lie in the store alone are stopped by fences there. An express WAL also needs the lease, because a store can lose its fence. */
     private boolean dependOnLeases() {
-        List<String> shared = List.of(FailoverPlanner.SHARED_LANE);
+        List<String> shared = List.of(WalLanes.S3);
         return !state.manifests().members().stream()
                 .allMatch(member -> member.walLanes().equals(shared));
     }

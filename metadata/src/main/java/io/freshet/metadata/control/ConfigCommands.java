@@ -3,6 +3,8 @@ package io.freshet.metadata.control;
 
 import io.freshet.metadata.ClusterController.ConfigChange;
 import io.freshet.metadata.FreshetVersion;
+import io.freshet.metadata.MemberState;
+import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.control.Command.Decision;
 import io.freshet.metadata.record.LaneChangedRecord;
 import io.freshet.metadata.state.ClusterState.Speculation;
@@ -69,12 +71,29 @@ final class ConfigCommands {
                 TopicImage topic = state.image().topics().getTopic(change.resourceName());
                 if (topic != null
                         && FreshetVersion.of(state.image()) >= FreshetVersion.CLUSTER
-                        && !state.manifests().members().hasLaneChanged(topic.id())) {
+                        && !state.manifests().members().hasLaneChanged(topic.id())
+                        && !staysShared(state, change)) {
                     records.add(new LaneChangedRecord(topic.id()).versioned());
                 }
             }
         }
         return Decision.of(records, altered.answers());
+    }
+
+    /** Whether the topic moves between lanes that fail over, on every broker: then no block WAL holds records of it. */
+    private static boolean staysShared(Speculation state, ConfigRecord change) {
+        String before = state.image()
+                .configs()
+                .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, change.resourceName()))
+                .get(change.name());
+        List<List<String>> lanes = state.manifests().members().members().stream()
+                .map(MemberState::walLanes)
+                .filter(names -> !names.isEmpty())
+                .toList();
+        return lanes.stream().anyMatch(names -> names.contains(WalLanes.EXPRESS))
+                && lanes.stream()
+                        .allMatch(names -> WalLanes.isShared(WalLanes.effective(names, before))
+                                && WalLanes.isShared(WalLanes.effective(names, change.value())));
     }
 
     /** The records that give a topic that is about to be made its configuration. */

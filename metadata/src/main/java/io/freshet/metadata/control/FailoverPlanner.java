@@ -2,6 +2,7 @@
 package io.freshet.metadata.control;
 
 import io.freshet.metadata.MoveWish;
+import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.record.MetadataLogSerde;
 import io.freshet.metadata.state.ClusterState.Speculation;
 import io.freshet.metadata.state.MemberView;
@@ -22,15 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the partitions of brokers that are gone to brokers that serve: a function of the state, the same everywhere. Only
- * when every S3 WAL of the old leader is sealed, since the new one reads what is in no object from there; and never while
+ * when every S3 and express WAL of the old leader is sealed, since the new one reads what is in no object from there; and never while
  * records may lie in another lane of the old leader, which it alone can read: such partitions wait for it. Their
  * leader stays written down until then, so that a leader epoch is spent once; metadata answers say that it is not available.
  */
 final class FailoverPlanner {
-    /** The name of the topic configuration, and the lane that any broker can take over. */
+    /** The name of the topic configuration. */
     static final String LANE_CONFIG = "wal.lane";
-
-    static final String SHARED_LANE = "s3";
 
     /** Far below what the log takes as one batch; the rest follows in the next. */
     static final int MAX_BATCH_BYTES = 3 << 20;
@@ -137,16 +136,13 @@ final class FailoverPlanner {
 
     /** Whether records of the topic may lie in a lane that only the broker itself can read. */
     private boolean waitsFor(TopicImage topic, @Nullable Standing leader) {
-        if (leader == null || leader.walLanes().stream().allMatch(SHARED_LANE::equals)) {
+        if (leader == null || leader.walLanes().stream().allMatch(WalLanes::isShared)) {
             return false;
         }
         String named = image.configs()
                 .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))
                 .get(LANE_CONFIG);
-        String lane = named != null && leader.walLanes().contains(named)
-                ? named
-                : leader.walLanes().get(0);
-        return !lane.equals(SHARED_LANE) || hasLaneChanged.test(topic.id());
+        return !WalLanes.isShared(WalLanes.effective(leader.walLanes(), named)) || hasLaneChanged.test(topic.id());
     }
 
     private List<ApiMessageAndVersion> move(Orphan orphan, Spread spread) {

@@ -37,7 +37,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 /** What each controller knows, and the levels that all of them go up to. Metadata thread. */
 final class FeatureCommands {
     /** May hold records of brokers that registered before lanes were written down. */
-    private static final WalLanes ALL_LANES = WalLanes.of(List.of(WalLanes.BLOCK, FailoverPlanner.SHARED_LANE));
+    private static final WalLanes ALL_LANES = WalLanes.of(List.of(WalLanes.BLOCK, WalLanes.S3));
 
     private final IntPredicate isVoter;
 

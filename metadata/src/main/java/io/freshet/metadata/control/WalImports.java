@@ -36,7 +36,7 @@ final class WalImports {
         }
         WalView wals = state.manifests().wals();
         boolean hasRecords = !seal.streamEnds().isEmpty();
-        if (member.walLanes().stream().allMatch(FailoverPlanner.SHARED_LANE::equals)) {
+        if (member.walLanes().stream().allMatch(WalLanes::isShared)) {
             if (hasRecords && !isKnown(wals, seal)) {
                 throw invalid(brokerId, "it was already imported by another process; no action is needed");
             }
@@ -44,8 +44,10 @@ final class WalImports {
         }
         // The block WAL may be gone when its owner comes back; an older copy of it must not be taken all the same.
         BlockWalMark block = member.lanes().block();
-        WalLanes shared =
-                member.lanes().named(List.of(FailoverPlanner.SHARED_LANE)).with(block == null ? null : block.emptied());
+        List<String> names = member.walLanes().contains(WalLanes.EXPRESS)
+                ? List.of(WalLanes.S3, WalLanes.EXPRESS)
+                : List.of(WalLanes.S3);
+        WalLanes shared = member.lanes().named(names).with(block == null ? null : block.emptied());
         MemberRecord freed = new MemberRecord(new MemberState(brokerId, brokerEpoch, true, member.isDrained(), shared));
         if (!hasRecords) {
             return Decision.of(List.of(freed.versioned()), true);

@@ -5,7 +5,9 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Timer;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,12 +23,23 @@ import java.util.function.Supplier;
 public final class RequestMeter {
     private final MeterRegistry registry;
     private final Clock clock;
+    private final List<Tag> tags;
     private final ConcurrentHashMap<String, Counter> requests = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, Counter> bytes = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, Counter> retries = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, Timer> latencies = new ConcurrentHashMap<>();
 
     public RequestMeter(MeterRegistry registry, Clock clock) {
+        this(registry, clock, List.of());
+    }
+
+    /** Counts as {@code freshet.wal.store.*}, with the tag {@code store}. */
+    public static RequestMeter ofWalStore(MeterRegistry registry, Clock clock, String store) {
+        return new RequestMeter(registry, clock, List.of(Tag.of("store", store)));
+    }
+
+    private RequestMeter(MeterRegistry registry, Clock clock, List<Tag> tags) {
+        this.tags = tags;
         this.registry = registry;
         this.clock = clock;
     }
@@ -55,18 +68,28 @@ public final class RequestMeter {
     public void countRetry(String op) {
         retries.computeIfAbsent(
                         op,
-                        o -> Counter.builder("freshet.objectstore.retries")
-                                .description("Retried requests to the object store")
+                        o -> Counter.builder(isWalStore() ? "freshet.wal.store.retries" : "freshet.objectstore.retries")
+                                .description("Retried requests to " + subject())
+                                .tags(tags)
                                 .tag("op", o)
                                 .register(registry))
                 .increment();
     }
 
+    private boolean isWalStore() {
+        return !tags.isEmpty();
+    }
+
+    private String subject() {
+        return isWalStore() ? "a WAL store" : "the object store";
+    }
+
     private Counter requests(String op, String outcome) {
         return requests.computeIfAbsent(
                 op + '/' + outcome,
-                k -> Counter.builder("freshet.objectstore.requests")
-                        .description("Requests to the object store")
+                k -> Counter.builder(isWalStore() ? "freshet.wal.store.requests" : "freshet.objectstore.requests")
+                        .description("Requests to " + subject())
+                        .tags(tags)
                         .tag("op", op)
                         .tag("outcome", outcome)
                         .register(registry));
@@ -75,8 +98,9 @@ public final class RequestMeter {
     private Counter bytes(String op) {
         return bytes.computeIfAbsent(
                 op,
-                o -> Counter.builder("freshet.objectstore.bytes")
-                        .description("Bytes of successful requests to the object store")
+                o -> Counter.builder(isWalStore() ? "freshet.wal.store.bytes" : "freshet.objectstore.bytes")
+                        .description("Bytes of successful requests to " + subject())
+                        .tags(tags)
                         .baseUnit("bytes")
                         .tag("op", o)
                         .register(registry));
@@ -85,8 +109,9 @@ public final class RequestMeter {
     private Timer latency(String op) {
         return latencies.computeIfAbsent(
                 op,
-                o -> Timer.builder("freshet.objectstore.latency")
-                        .description("Latency of requests to the object store")
+                o -> Timer.builder(isWalStore() ? "freshet.wal.store.latency" : "freshet.objectstore.latency")
+                        .description("Latency of requests to " + subject())
+                        .tags(tags)
                         .tag("op", o)
                         .register(registry));
     }

@@ -17,6 +17,9 @@ public record RetryPolicy(int maxAttempts, long firstDelayMs, long maxDelayMs) {
     /** Six tries within about 12 s of waiting at most. */
     public static final RetryPolicy STANDARD = new RetryPolicy(6, 200, 5_000);
 
+    /** For a WAL store, whose users retry too: three tries within 60 ms of waiting at most. */
+    public static final RetryPolicy FAST = new RetryPolicy(3, 20, 200);
+
     /** One try. */
     public static final RetryPolicy NONE = new RetryPolicy(1, 0, 0);
 

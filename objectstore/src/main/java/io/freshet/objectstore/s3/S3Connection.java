@@ -120,7 +120,7 @@ final class S3Connection implements AutoCloseable {
         return NettyNioAsyncHttpClient.builder()
                 .maxConcurrency(settings.maxConcurrency())
                 .maxPendingConnectionAcquires(MAX_WAITING_REQUESTS)
-                .connectionTimeout(CONNECT_TIMEOUT)
+                .connectionTimeout(timeout.compareTo(CONNECT_TIMEOUT) < 0 ? timeout : CONNECT_TIMEOUT)
                 .connectionAcquisitionTimeout(timeout)
                 .readTimeout(timeout.plusSeconds(settings.partSizeBytes() >> 20))
                 .writeTimeout(timeout)

@@ -4,6 +4,7 @@ package io.freshet.broker.server;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.config.WalSettings;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Waiting;
@@ -50,7 +51,7 @@ final class BlockWalStart implements AutoCloseable {
 
     private final @Nullable Early<BlockDevice> early;
     private @Nullable BlockDevice device;
-    private long s3CapacityBytes;
+    private WalSettings fitted;
 
     BlockWalStart(ServerConfig config, Runtime runtime, WalDevices devices) {
         this.config = config;
@@ -58,7 +59,7 @@ final class BlockWalStart implements AutoCloseable {
         this.devices = devices;
         this.path = config.walPath();
         this.runsBlock = config.wal().runs(WalKeys.BLOCK);
-        this.s3CapacityBytes = config.wal().s3CapacityBytes();
+        this.fitted = config.wal();
         boolean isThere = Files.exists(path);
         this.isMadeEarly = !isThere && runsBlock && !MetadataFormat.isFormatted(config.metadataDirectory());
         this.early = isThere || isMadeEarly
@@ -90,12 +91,12 @@ final class BlockWalStart implements AutoCloseable {
                 && found.mark() != null
                 && !found.mark().isEmpty();
         if (runsBlock || mayHoldRecords) {
-            boolean opensS3 = config.wal().runs(WalKeys.S3)
-                    || !metadata.manifests().wals(config.nodeId()).isEmpty();
+            boolean opensS3 = config.wal()
+                    .opensS3(!metadata.manifests().wals(config.nodeId()).isEmpty());
             long blockWalBytes = verdict == BlockWalVerdict.CONTINUE || present == null
                     ? found.ringSizeBytes()
                     : present.sizeBytes();
-            s3CapacityBytes = config.wal().s3CapacityBeside(blockWalBytes, config.tailCacheBytes(), opensS3);
+            fitted = config.wal().beside(blockWalBytes, config.tailCacheBytes(), opensS3);
         }
         if (known.mayHoldRecords() && givenUp.contains(known.word())) {
             LOG.warn(
@@ -176,9 +177,9 @@ final class BlockWalStart implements AutoCloseable {
         }
     }
 
-    /** Bytes that the s3 lane may hold beside what {@link #claim} has found. */
-    long s3CapacityBytes() {
-        return s3CapacityBytes;
+    /** The settings, with the capacities that fit beside what {@link #claim} has found. */
+    WalSettings fitted() {
+        return fitted;
     }
 
     /** The claimed device, which the caller closes from here on; empty if this start needs none. */

@@ -42,9 +42,11 @@ import io.freshet.metadata.RegistryView;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.mirror.MirrorSettings;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.WalStorePool;
 import io.freshet.protocol.KafkaServer;
 import io.freshet.protocol.ReservedPorts;
 import io.freshet.storage.StreamStorage;
+import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +57,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.raft.KRaftConfigs;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +95,8 @@ final class BrokerWiring {
     private record Security(LoginTokens tokens, ScramUsers users, ListenerSecurities listeners) {}
 
     /** The metadata of the cluster, and the object store that belongs to it. */
-    private record Quorum(MetadataWiring wiring, QuorumNode node, ObjectStore store, StoreMark mark) {}
+    private record Quorum(
+            MetadataWiring wiring, QuorumNode node, ObjectStore store, StoreMark mark, WalStores walStores) {}
 
     /** This broker's registration with the quorum. */
     private record Registration(long brokerEpoch, Membership membership, ReservedPorts ports, WalLanes lanes) {}
@@ -156,7 +160,7 @@ final class BrokerWiring {
         new ConsoleWiring(
                         context,
                         quorum.wiring,
-                        () -> consoleProblems(peers),
+                        () -> consoleProblems(peers, wal),
                         network::clients,
                         bootstrap,
                         registration.membership.lease(),
@@ -206,11 +210,15 @@ final class BrokerWiring {
         MetadataWiring wiring = new MetadataWiring(config, runtime);
         readiness.phase("checking the object store");
         StorageWiring.OpenedStore found = opened.add("object store", earlyStore.take());
+        WalStorePool pool = opened.add("WAL stores", storageWiring.openWalStores());
         StoreAdmission admission = new StoreAdmission(config, runtime, storageWiring, found);
         Optional<MirrorSettings> mirror = home.prepare(found.store(), admission, mayFormat);
         readiness.phase("opening the metadata directory");
         QuorumNode node = wiring.start(mirror, readiness, opened);
-        return new Quorum(wiring, node, found.store(), admission.admit(node));
+        StoreMark mark = admission.admit(node);
+        long sessionMs = config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
+        WalStores walStores = new WalStores(found.store(), pool::open, node.clusterId(), sessionMs);
+        return new Quorum(wiring, node, found.store(), mark, walStores);
     }
 
     private void authenticate(Security security, Quorum quorum, HttpWiring http) {
@@ -222,6 +230,7 @@ final class BrokerWiring {
 
     private Registration register(Quorum quorum, Security security, BlockWalStart blockWal) {
         readiness.phase("registering the broker");
+        WalWiring.requireVersion(config.wal(), quorum.node.image());
         ReservedPorts ports = opened.add("reserved ports", networkWiring.reservePorts(security.listeners));
         WalLanes lanes = blockWal.claim(quorum.node).in(quorum.mark);
         long brokerEpoch =
@@ -244,16 +253,16 @@ final class BrokerWiring {
                         config.wal(),
                         wal::blockWal,
                         runtime.scheduler()));
-        TakeoverWiring takeover = new TakeoverWiring(config, runtime, quorum.store, quorum.node, opened);
+        TakeoverWiring takeover = new TakeoverWiring(config, runtime, quorum.walStores, quorum.node, opened);
         StreamStorage streams = storageWiring.openStreams(
                 quorum.store,
-                wal.lanes(quorum.store, blockWal, new QuorumWalRegistry(quorum.node), brokerEpoch, opened),
+                wal.lanes(quorum.walStores, blockWal, new QuorumWalRegistry(quorum.node), brokerEpoch, opened),
                 takeover.sealedWals(),
                 new QuorumMetadata(quorum.node),
                 brokerEpoch,
                 opened);
         takeover.start(brokerEpoch, walDevices, opened);
-        new CompactionWiring(config, runtime).start(quorum.store, quorum.node, streams, brokerEpoch, opened);
+        new CompactionWiring(config, runtime).start(quorum.walStores, quorum.node, streams, brokerEpoch, opened);
         opened.add("last upload", () -> lastUpload.await(streams, registration.membership.lease(), runtime.clock()));
         return streams;
     }
@@ -290,7 +299,7 @@ final class BrokerWiring {
                 new FeatureContext.Services(
                         runtime.clock(), runtime.scheduler(), runtime.randomness(), runtime.meters()),
                 quorum.node,
-                new FeatureContext.Storage(quorum.store, streams, registration.brokerEpoch),
+                new FeatureContext.Storage(quorum.store, quorum.walStores, streams, registration.brokerEpoch),
                 new FeatureContext.Topics(
                         partitions,
                         registration.membership.lease()::isHeld,
@@ -358,10 +367,11 @@ final class BrokerWiring {
     }
 
     /** Includes problems that do not affect readiness, because a restart or taking the broker out of service would make them worse. */
-    private List<String> consoleProblems(PeerHealth peers) {
+    private List<String> consoleProblems(PeerHealth peers, WalWiring wal) {
         List<String> problems = new ArrayList<>(readiness.notReadyReasons());
         problems.addAll(runtime.security().problems());
         problems.addAll(peers.problems());
+        problems.addAll(wal.warnings());
         return problems;
     }
 
@@ -377,8 +387,7 @@ final class BrokerWiring {
         streams.failedLanes()
                 .forEach((lane, why) -> problems.add("WAL lane " + lane
                         + " has failed; writes to it are rejected until it recovers: " + why.getMessage()));
-        wal.stalledBy()
-                .ifPresent(why -> problems.add("the S3 WAL is waiting for the object store: " + why.getMessage()));
+        problems.addAll(wal.problems());
         return problems;
     }
 }

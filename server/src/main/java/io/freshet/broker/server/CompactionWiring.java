@@ -14,6 +14,7 @@ import io.freshet.storage.compact.CompactionService;
 import io.freshet.storage.compact.ScratchFile;
 import io.freshet.storage.reclaim.SweepParts;
 import io.freshet.storage.reclaim.WalSweeper;
+import io.freshet.wal.s3.WalStores;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 
@@ -21,7 +22,8 @@ import java.util.concurrent.ExecutorService;
 record CompactionWiring(ServerConfig config, Runtime runtime) {
     private static final int QUEUE = 64;
 
-    void start(ObjectStore store, MetadataNode metadata, StreamStorage streams, long brokerEpoch, OpenedParts opened) {
+    void start(WalStores stores, MetadataNode metadata, StreamStorage streams, long brokerEpoch, OpenedParts opened) {
+        ObjectStore store = stores.main();
         var kafka = config.kafka();
         SweepParts sweep = new SweepParts(
                 store,
@@ -35,6 +37,13 @@ record CompactionWiring(ServerConfig config, Runtime runtime) {
         opened.add(
                 "WAL slot sweeper",
                 new WalSweeper(sweep, brokerId -> metadata.manifests().wals(brokerId)));
+        for (String uri : config.wal().uris().all()) {
+            opened.add(
+                    "WAL store sweeper",
+                    new WalSweeper(
+                            sweep.in(stores.open(uri)),
+                            brokerId -> metadata.manifests().wals(brokerId)));
+        }
         if (!kafka.getBoolean(FreshetKeys.STORAGE_COMPACTION_ENABLE)) {
             return;
         }

@@ -52,7 +52,7 @@ public record LastStart(MetadataNode metadata, int brokerId) {
         return leads().isEmpty() ? Past.NONE : Past.LOST;
     }
 
-    private record Led(String topic, int partition, long committedEnd, boolean isOnS3) {
+    private record Led(String topic, int partition, long committedEnd, boolean isShared) {
         boolean isInternal() {
             return topic.startsWith("__");
         }
@@ -63,21 +63,21 @@ public record LastStart(MetadataNode metadata, int brokerId) {
         }
     }
 
-    /** The partitions that it led, those whose topics name the s3 lane last. */
+    /** The partitions that it led, those whose topics name a lane that fails over last. */
     private List<Led> leads() {
         MetadataImage image = metadata.image();
         List<Led> led = new ArrayList<>();
         for (TopicImage topic : image.topics().topicsById().values()) {
-            boolean isOnS3 = WalKeys.S3.equals(image.configs()
+            boolean isShared = WalLanes.isShared(image.configs()
                     .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))
                     .get(WalKeys.WAL_LANE));
             topic.partitions().forEach((partition, registration) -> {
                 if (registration.leader == brokerId) {
-                    led.add(new Led(topic.name(), partition, committedEnd(topic, partition), isOnS3));
+                    led.add(new Led(topic.name(), partition, committedEnd(topic, partition), isShared));
                 }
             });
         }
-        led.sort(Comparator.comparing(Led::isOnS3).thenComparing(Led::topic).thenComparing(Led::partition));
+        led.sort(Comparator.comparing(Led::isShared).thenComparing(Led::topic).thenComparing(Led::partition));
         return led;
     }
 

@@ -10,6 +10,7 @@ import io.freshet.metadata.MetadataFormat;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.StoreProbe;
+import io.freshet.objectstore.WalStorePool;
 import io.freshet.storage.StorageConfig;
 import io.freshet.storage.StorageParts;
 import io.freshet.storage.StreamMetadata;
@@ -76,6 +77,16 @@ final class StorageWiring {
             store.close();
             throw e;
         }
+    }
+
+    /** Begins to open the configured WAL stores in the background. */
+    WalStorePool openWalStores() {
+        return new WalStorePool(
+                config.wal().uris().all(),
+                runtime.meters(),
+                runtime.clock(),
+                runtime.scheduler(),
+                runtime.randomness());
     }
 
     /** Proves that the store can be written, read, listed and deleted from. */

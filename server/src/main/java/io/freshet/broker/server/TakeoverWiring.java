@@ -35,10 +35,10 @@ final class TakeoverWiring {
     private final SlotFormat format;
     private final S3WalServices services;
 
-    TakeoverWiring(ServerConfig config, Runtime runtime, ObjectStore store, MetadataNode metadata, OpenedParts opened) {
+    TakeoverWiring(ServerConfig config, Runtime runtime, WalStores stores, MetadataNode metadata, OpenedParts opened) {
         this.config = config;
-        this.store = store;
-        this.stores = WalStores.of(store);
+        this.store = stores.main();
+        this.stores = stores;
         this.metadata = metadata;
         this.wals = new QuorumWals(metadata);
         this.registry = new QuorumWalRegistry(metadata);

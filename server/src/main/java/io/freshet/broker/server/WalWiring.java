@@ -2,15 +2,16 @@
 package io.freshet.broker.server;
 
 import io.freshet.broker.config.FreshetKeys;
-import io.freshet.broker.config.KafkaSettings;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.config.WalPacing;
 import io.freshet.broker.config.WalSettings;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalState;
-import io.freshet.objectstore.ObjectStore;
+import io.freshet.metadata.FreshetVersion;
 import io.freshet.storage.StorageParts;
 import io.freshet.storage.format.SlotObjects;
 import io.freshet.wal.WriteAheadLog;
@@ -21,26 +22,27 @@ import io.freshet.wal.s3.S3Wal;
 import io.freshet.wal.s3.S3WalConfig;
 import io.freshet.wal.s3.S3WalServices;
 import io.freshet.wal.s3.WalRegistry;
+import io.freshet.wal.s3.WalStores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
+import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Opens this broker's WAL lanes: those that the configuration names, and those that may hold records of an earlier start. Used
- * by the starting thread; {@link #failure()} and {@link #stalledBy()} may be called by any.
+ * by the starting thread; the methods that report their state may be called by any.
  */
 final class WalWiring {
     private static final Logger LOG = LoggerFactory.getLogger(WalWiring.class);
     private static final Duration S3_OPEN_TIMEOUT = Duration.ofMinutes(10);
-
-    /** The WAL closes after the listeners and the last upload, so no client waits for the entries that are still pending. */
-    private static final int S3_CLOSE_TIMEOUT_MS = 2_000;
 
     private static final int S3_THREADS = 2;
     private static final int S3_QUEUE = 100_000;
@@ -49,9 +51,8 @@ final class WalWiring {
     private final WalSettings settings;
     private final Runtime runtime;
     private final WalDevices devices;
-    private long s3CapacityBytes;
+    private final Map<String, S3Wal> slotWals = new ConcurrentHashMap<>();
     private volatile @Nullable BlockWal blockWal;
-    private volatile @Nullable S3Wal s3Wal;
 
     WalWiring(ServerConfig config, Runtime runtime, WalDevices devices) {
         this.config = config;
@@ -69,27 +70,76 @@ final class WalWiring {
     /** The S3 WAL; null before it is opened, and if there is none. */
     @Nullable
     S3Wal s3Wal() {
-        return s3Wal;
+        return slotWals.get(WalKeys.S3);
     }
 
-    /** Why a lane stopped for good, if one did: the s3 lane, when it was fenced. The block lane is brought back when it fails. */
+    /** The express WAL; null before it is opened, and if there is none. */
+    @Nullable
+    S3Wal expressWal() {
+        return slotWals.get(WalKeys.EXPRESS);
+    }
+
+    /** Fails before the registration if the configuration uses WAL stores, and the cluster does not support them yet. */
+    static void requireVersion(WalSettings settings, MetadataImage image) {
+        if (image.cluster().brokers().isEmpty()) {
+            return; // the level of a new cluster may not have been replayed yet
+        }
+        if (settings.runs(WalKeys.EXPRESS)) {
+            FreshetVersion.require(image, FreshetVersion.WAL_STORES, "The lane express in " + WalKeys.WAL_LANES);
+        }
+        if (!settings.urisOf(WalKeys.S3).isEmpty()) {
+            FreshetVersion.require(image, FreshetVersion.WAL_STORES, WalKeys.WAL_S3_URI);
+        }
+    }
+
+    /** Why the S3 or express WAL stopped for good, if one was fenced. The block WAL is reopened when it fails. */
     Optional<FreshetException> failure() {
-        S3Wal s3 = s3Wal;
-        return s3 == null ? Optional.empty() : s3.failure();
+        return slotWals.values().stream().flatMap(wal -> wal.failure().stream()).findFirst();
     }
 
     /** End of the acknowledged slots of {@code wal}; −1 if this process does not write it. */
     long acknowledgedEndSlot(WalState wal) {
-        S3Wal s3 = s3Wal;
-        return s3 != null && wal.brokerId() == config.nodeId() && wal.brokerEpoch() == s3.brokerEpoch()
-                ? s3.endLsn()
+        S3Wal own = slotWals.get(WalEpochs.lane(wal.brokerEpoch()));
+        return own != null && wal.brokerId() == config.nodeId() && wal.brokerEpoch() == own.brokerEpoch()
+                ? own.endLsn()
                 : -1;
     }
 
-    /** Why the s3 lane waits for the store, if it does. */
-    Optional<FreshetException> stalledBy() {
-        S3Wal s3 = s3Wal;
-        return s3 == null ? Optional.empty() : s3.stalledBy();
+    /** Why writes wait for a store, as far as that makes the broker unready. */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        stall(WalKeys.S3).ifPresent(problems::add);
+        if (settings.defaultLane().equals(WalKeys.EXPRESS)) {
+            stall(WalKeys.EXPRESS).ifPresent(problems::add);
+        }
+        return problems;
+    }
+
+    /**
+     * Problems of the express WAL that leave the broker ready. An outage of two stores affects all brokers, so it must not take them out
+     * of service if their topics use another WAL by default.
+     */
+    List<String> warnings() {
+        S3Wal express = expressWal();
+        if (express == null) {
+            return List.of();
+        }
+        Optional<String> stall = stall(WalKeys.EXPRESS);
+        if (stall.isPresent()) {
+            return settings.defaultLane().equals(WalKeys.EXPRESS) ? List.of() : List.of(stall.get());
+        }
+        return express.stores().stream()
+                .filter(store -> !store.isAvailable())
+                .map(store -> "the express WAL has no spare store, because " + store.uri() + " is unavailable: "
+                        + store.problem())
+                .toList();
+    }
+
+    private Optional<String> stall(String lane) {
+        String what = lane.equals(WalKeys.EXPRESS)
+                ? "the express WAL is waiting for its stores: "
+                : "the S3 WAL is waiting for the object store: ";
+        return Optional.ofNullable(slotWals.get(lane)).flatMap(S3Wal::stalledBy).map(why -> what + why.getMessage());
     }
 
     /**
@@ -98,9 +148,8 @@ final class WalWiring {
      * @param blockWal claimed
      */
     List<StorageParts.Lane> lanes(
-            ObjectStore store, BlockWalStart blockWal, WalRegistry registry, long brokerEpoch, OpenedParts opened) {
+            WalStores stores, BlockWalStart blockWal, WalRegistry registry, long brokerEpoch, OpenedParts opened) {
         List<StorageParts.Lane> lanes = new ArrayList<>();
-        s3CapacityBytes = blockWal.s3CapacityBytes();
         blockWal.take().ifPresent(device -> {
             hintAtUnnamed(WalKeys.BLOCK, config.walPath() + " contains records");
             lanes.add(new StorageParts.Lane(
@@ -108,12 +157,13 @@ final class WalWiring {
                     visitor -> openBlock(device, visitor, brokerEpoch),
                     Optional.of(() -> reopenBlock(brokerEpoch))));
         });
-        boolean hasS3Wals = !registry.wals(config.nodeId()).isEmpty();
-        if (settings.runs(WalKeys.S3) || hasS3Wals) {
-            hintAtUnnamed(WalKeys.S3, "the metadata lists S3 WALs from earlier runs");
-            ExecutorService executor = Threads.pool("freshet-wal-s3", S3_THREADS, S3_QUEUE);
-            opened.add("S3 WAL threads", () -> Threads.stop(executor, Duration.ofSeconds(10)));
-            lanes.add(new StorageParts.Lane(WalKeys.S3, visitor -> openS3(store, registry, brokerEpoch, executor)));
+        SlotWalParts parts = new SlotWalParts(blockWal.fitted(), stores, registry, brokerEpoch);
+        if (settings.opensS3(!registry.wals(config.nodeId()).isEmpty())) {
+            hintAtUnnamed(WalKeys.S3, "the metadata lists S3 or express WALs from earlier runs");
+            lanes.add(slotLane(WalKeys.S3, parts, opened));
+        }
+        if (settings.runs(WalKeys.EXPRESS)) {
+            lanes.add(slotLane(WalKeys.EXPRESS, parts, opened));
         }
         lanes.sort(Comparator.comparing(lane -> !lane.name().equals(settings.defaultLane())));
         return lanes;
@@ -160,15 +210,36 @@ final class WalWiring {
         return new BlockWal.Services(runtime.clock(), runtime.randomness(), runtime.meters());
     }
 
+    private record SlotWalParts(WalSettings fitted, WalStores stores, WalRegistry registry, long brokerEpoch) {}
+
+    private StorageParts.Lane slotLane(String lane, SlotWalParts parts, OpenedParts opened) {
+        ExecutorService executor = Threads.pool("freshet-wal-" + lane, S3_THREADS, S3_QUEUE);
+        opened.add(describe(lane) + " threads", () -> Threads.stop(executor, Duration.ofSeconds(10)));
+        return new StorageParts.Lane(lane, visitor -> openSlotWal(lane, parts, executor));
+    }
+
+    private static String describe(String lane) {
+        return lane.equals(WalKeys.EXPRESS) ? "express WAL" : "S3 WAL";
+    }
+
     /** What earlier WALs of the lane hold is read when the streams are opened, like that of other brokers. */
-    private WriteAheadLog openS3(ObjectStore store, WalRegistry registry, long brokerEpoch, ExecutorService executor) {
+    private WriteAheadLog openSlotWal(String lane, SlotWalParts parts, ExecutorService executor) {
+        WalPacing pacing = parts.fitted.pacing(config.kafka(), lane);
+        S3WalConfig walConfig = new S3WalConfig(
+                config.nodeId(),
+                lane.equals(WalKeys.EXPRESS) ? WalEpochs.express(parts.brokerEpoch) : parts.brokerEpoch,
+                pacing.batching(),
+                pacing.flight(),
+                parts.fitted.capacityBytes(lane),
+                config.kafka().getLong(WalKeys.WAL_S3_FENCE_RETENTION_MS));
         S3Wal opened = Waiting.on(
-                "the opening of the S3 WAL",
+                "the opening of the " + describe(lane),
                 S3_OPEN_TIMEOUT,
                 S3Wal.open(
-                        s3Config(brokerEpoch),
-                        store,
-                        registry,
+                        walConfig,
+                        parts.stores,
+                        settings.urisOf(lane),
+                        parts.registry,
                         new SlotObjects(config.kafka().getInt(FreshetKeys.STORAGE_BLOCK_BYTES)),
                         new S3WalServices(
                                 runtime.clock(),
@@ -176,33 +247,7 @@ final class WalWiring {
                                 executor,
                                 runtime.randomness(),
                                 runtime.meters())));
-        s3Wal = opened;
+        slotWals.put(lane, opened);
         return opened;
-    }
-
-    private S3WalConfig s3Config(long brokerEpoch) {
-        KafkaSettings kafka = config.kafka();
-        S3WalConfig.Batching batching = S3WalConfig.Batching.DEFAULT;
-        S3WalConfig.Flight flight = S3WalConfig.Flight.DEFAULT;
-        return new S3WalConfig(
-                config.nodeId(),
-                brokerEpoch,
-                new S3WalConfig.Batching(
-                        (int) Math.min(kafka.getInt(WalKeys.WAL_S3_BATCH_BYTES), s3CapacityBytes),
-                        kafka.getInt(WalKeys.WAL_S3_BATCH_AGE_MIN_MS),
-                        kafka.getInt(WalKeys.WAL_S3_BATCH_AGE_MAX_MS),
-                        kafka.getInt(WalKeys.WAL_S3_LATENCY_TARGET_MS),
-                        kafka.getDouble(WalKeys.WAL_S3_PUTS_PER_SECOND),
-                        batching.putBurst(),
-                        kafka.originals().containsKey(WalKeys.WAL_S3_PUTS_PER_SECOND)),
-                new S3WalConfig.Flight(
-                        kafka.getInt(WalKeys.WAL_S3_PUTS_IN_FLIGHT),
-                        flight.maxBytes(),
-                        kafka.getInt(WalKeys.WAL_S3_HEDGE_MIN_MS),
-                        flight.maxRecordBytes(),
-                        flight.readAheadSlots(),
-                        S3_CLOSE_TIMEOUT_MS),
-                s3CapacityBytes,
-                kafka.getLong(WalKeys.WAL_S3_FENCE_RETENTION_MS));
     }
 }

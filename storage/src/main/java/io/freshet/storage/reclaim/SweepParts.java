@@ -43,6 +43,11 @@ public record SweepParts(
                 parts.brokerId());
     }
 
+    /** The same for another store. */
+    public SweepParts in(ObjectStore store) {
+        return new SweepParts(store, catchUp, clock, scheduler, meters, periodMs, graceMs, brokerId);
+    }
+
     SweepParts withMinPeriodMs(long minPeriodMs) {
         return new SweepParts(
                 objectStore, catchUp, clock, scheduler, meters, Math.max(periodMs, minPeriodMs), graceMs, brokerId);

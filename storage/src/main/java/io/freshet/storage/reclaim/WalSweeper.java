@@ -11,7 +11,7 @@ import java.util.function.IntFunction;
  * Finds slots and fences of S3 WALs that nobody needs: those of a WAL that the quorum does not know, because it was retired or
  * its opening never committed, and those below the first slot of a WAL that it does know. Goes through the store in slices;
  * deletes a key only if it was garbage in two passes and is older than the grace period, which is longer than a follower's
- * copy of the metadata can lag.
+ * copy of the metadata can lag. The placement and the end of a WAL are kept while the quorum knows it, and the mark of a store always.
  */
 public final class WalSweeper implements AutoCloseable {
     private final IntFunction<List<WalState>> wals;
@@ -29,12 +29,16 @@ public final class WalSweeper implements AutoCloseable {
 
     private boolean isGarbage(String key) {
         Optional<ObjectKeys.Slot> slot = ObjectKeys.slot(key);
+        boolean isNote = slot.isEmpty();
+        if (isNote) {
+            slot = ObjectKeys.walOfNote(key);
+        }
         if (slot.isEmpty()) {
             return false;
         }
         for (WalState wal : wals.apply(slot.get().brokerId())) {
             if (wal.brokerEpoch() == slot.get().brokerEpoch()) {
-                return slot.get().number() < wal.startSlot();
+                return !isNote && slot.get().number() < wal.startSlot();
             }
         }
         return true;
