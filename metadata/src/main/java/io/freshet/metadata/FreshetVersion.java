@@ -45,6 +45,9 @@ public final class FreshetVersion {
     /** WALs in other stores than the cluster's, which earlier releases cannot find. */
     public static final short WAL_STORES = QUORUM_MIRROR;
 
+    /** Revoked sessions, which earlier releases would take for those of starting brokers. */
+    public static final short REVOCATION = QUORUM_MIRROR;
+
     /** What this version knows. */
     public static final Range SUPPORTED = new Range(SINGLE, QUORUM_MIRROR);
 

@@ -13,10 +13,13 @@ import java.util.stream.Stream;
  * @param brokerEpoch the newest registration
  * @param isLapsed whether that registration's session is over, for good: its process has to register anew, and others may
  *     take over what it owned
+ * @param isRevoked whether the session was ended before it expired, because the process seems to be gone. The broker may still hold its
+ *     lease, so others may take over only what a fence in an object store protects. False again once the session has expired
  * @param isDrained whether the operator wants nothing on this broker
  * @param lanes where records may lie that no object holds
  */
-public record MemberState(int brokerId, long brokerEpoch, boolean isLapsed, boolean isDrained, WalLanes lanes) {
+public record MemberState(
+        int brokerId, long brokerEpoch, boolean isLapsed, boolean isRevoked, boolean isDrained, WalLanes lanes) {
     /**
      * A broker's dynamic configuration of this name, {@code true}, says as well that the operator wants nothing on it, so that
      * any admin client can say and see it.
@@ -25,6 +28,11 @@ public record MemberState(int brokerId, long brokerEpoch, boolean isLapsed, bool
 
     /** The controllers' static configuration of when a broker whose session has expired is unregistered. */
     public static final String FORGET_AFTER_MS_CONFIG = "broker.forget.after.ms";
+
+    /** A member whose session is not revoked. */
+    public MemberState(int brokerId, long brokerEpoch, boolean isLapsed, boolean isDrained, WalLanes lanes) {
+        this(brokerId, brokerEpoch, isLapsed, false, isDrained, lanes);
+    }
 
     /** The object store that the cluster uses, by what its brokers told last; empty if none of them told any. */
     public static Optional<StoreMark> store(List<MemberState> members) {
@@ -38,15 +46,24 @@ public record MemberState(int brokerId, long brokerEpoch, boolean isLapsed, bool
         return lanes.names();
     }
 
+    /** Whether the session has expired or is revoked: this registration never gets another lease. */
+    public boolean hasEnded() {
+        return isLapsed || isRevoked;
+    }
+
+    public MemberState revoked() {
+        return new MemberState(brokerId, brokerEpoch, isLapsed, true, isDrained, lanes);
+    }
+
     public MemberState lapsed() {
         return new MemberState(brokerId, brokerEpoch, true, isDrained, lanes);
     }
 
     public MemberState holding(WalLanes present) {
-        return new MemberState(brokerId, brokerEpoch, isLapsed, isDrained, present);
+        return new MemberState(brokerId, brokerEpoch, isLapsed, isRevoked, isDrained, present);
     }
 
     public MemberState drained(boolean wanted) {
-        return new MemberState(brokerId, brokerEpoch, isLapsed, wanted, lanes);
+        return new MemberState(brokerId, brokerEpoch, isLapsed, isRevoked, wanted, lanes);
     }
 }

@@ -3,6 +3,7 @@ package io.freshet.metadata;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.MetadataNode.ImageListener;
 import io.freshet.metadata.control.ActiveController;
 import io.freshet.metadata.control.CommandQueue;
@@ -20,6 +21,7 @@ import io.freshet.metadata.state.ClusterState;
 import io.freshet.metadata.state.ClusterState.FrozenState;
 import io.freshet.metadata.state.Holdings;
 import io.freshet.metadata.state.ManifestStore;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.ByteBuffer;
@@ -32,6 +34,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
@@ -41,6 +44,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.raft.Batch;
 import org.apache.kafka.raft.BatchReader;
 import org.apache.kafka.raft.LeaderAndEpoch;
@@ -72,6 +76,7 @@ public final class QuorumNode implements MetadataNode {
     private final MirrorBarrier barrier;
     private final ClusterController controller;
     private final SnapshotSchedule snapshots;
+    private final Counter revokedSessions;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Throwable> fault = new CompletableFuture<>();
     private final List<ImageListener> listeners = new ArrayList<>();
@@ -114,6 +119,7 @@ public final class QuorumNode implements MetadataNode {
                 .map(settings -> new ManifestFollower(
                         state, log.nodeId(), direct, this::onMetadataThread, parts.inputs.clock(), settings));
         this.snapshots = new SnapshotSchedule(log, state, path, threads, parts.snapshotAfterBytes, registry);
+        this.revokedSessions = registry.counter("freshet.metadata.sessions.revoked");
         Gauge.builder("freshet.metadata.applied.offset", state, ClusterState::appliedOffset)
                 .register(registry);
         Gauge.builder("freshet.metadata.store.memory.bytes", store, ManifestStore::memoryBytes)
@@ -251,6 +257,21 @@ public final class QuorumNode implements MetadataNode {
      */
     public CompletableFuture<ByteBuffer> answerCommand(ByteBuffer command) {
         return service.answer(command);
+    }
+
+    /** The same, and calls {@code heartbeats} if the command is a heartbeat that this node handles. */
+    public CompletableFuture<ByteBuffer> answerCommand(ByteBuffer command, Consumer<BrokerHeartbeat> heartbeats) {
+        return service.answer(command, heartbeats);
+    }
+
+    /** Lets this node revoke the sessions of brokers whose processes are gone; see {@link #onDisconnect}. From any thread. */
+    public void revokeSessions(Function<BrokerRegistration, ListenerProbe> probes) {
+        onMetadataThread(() -> local.upkeep().revokeSessions(probes, revokedSessions));
+    }
+
+    /** A connection that carried heartbeats of this registration was closed. From any thread. */
+    public void onDisconnect(int brokerId, long brokerEpoch) {
+        onMetadataThread(() -> local.upkeep().onDisconnect(brokerId, brokerEpoch));
     }
 
     /** Whether this node leads the quorum, as far as it knows; a cheap look from any thread. */

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.protocol.ListenerSecurity.Peer;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -63,6 +64,16 @@ class BadHandshakesTest extends ServerOnSockets {
         }
 
         await().until(() -> errors("tls") == 1);
+    }
+
+    @Test
+    void aConnectionThatSendsNothingIsNotCounted() throws Exception {
+        RawClient probe = connect(NEVER_MS);
+        await().until(() -> meters.get("freshet.network.connections").gauge().value() == 1);
+        probe.close();
+        await().until(() -> meters.get("freshet.network.connections").gauge().value() == 0);
+
+        await().during(Duration.ofMillis(100)).until(() -> errors("tls") == 0);
     }
 
     @Test

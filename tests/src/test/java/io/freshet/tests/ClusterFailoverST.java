@@ -64,7 +64,10 @@ class ClusterFailoverST {
     @LongRun
     void aKilledBrokersPartitionsAreTakenOver(TestInfo test) throws Exception {
         int victim = otherThanController();
+        int controller = controller();
+        long revocations = cluster.revocations(controller);
         killUnderLoad(test, 12, victim, DETECTED_MS);
+        assertThat(cluster.revocations(controller)).as("revoked sessions").isGreaterThan(revocations);
     }
 
     @Test

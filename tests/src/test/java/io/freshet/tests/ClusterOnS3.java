@@ -26,8 +26,9 @@ import org.awaitility.Awaitility;
 /** Server processes of a packaged distribution with their S3 server, and what tests ask of them. Used by one thread. */
 final class ClusterOnS3 implements AutoCloseable {
     private static final String BUCKET = "cluster";
-    private static final Pattern FENCED =
-            Pattern.compile("Fencing broker (\\d+), epoch \\d+: no heartbeat received for \\d+ ms");
+    private static final Pattern FENCED = Pattern.compile("Fencing broker (\\d+), epoch \\d+: ");
+    private static final Pattern REVOKED =
+            Pattern.compile("Fencing broker \\d+, epoch \\d+: .* its session is revoked");
 
     private final S3Server s3;
     private final Cluster cluster;
@@ -164,6 +165,11 @@ final class ClusterOnS3 implements AutoCloseable {
             FENCED.matcher(cluster.log(node)).results().forEach(line -> fenced.add(Integer.valueOf(line.group(1))));
         }
         return fenced;
+    }
+
+    /** How many sessions a node has revoked, according to its log. */
+    long revocations(int node) throws IOException {
+        return REVOKED.matcher(cluster.log(node)).results().count();
     }
 
     /** Waits until all nodes that should run are ready, and clients are told of all brokers. */

@@ -54,6 +54,7 @@ public final class FreshetKeys {
     public static final String CONTROLLED_SHUTDOWN_TIMEOUT_MS = "controlled.shutdown.timeout.ms";
     public static final String STORAGE_ISOLATION_TIMEOUT_MS = "storage.isolation.timeout.ms";
     public static final String BROKER_FORGET_AFTER_MS = MemberState.FORGET_AFTER_MS_CONFIG;
+    public static final String BROKER_SESSION_REVOCATION_ENABLE = "broker.session.revocation.enable";
     public static final String LINK_SECRET = "link.secret";
     public static final String BROKER_DRAINED = MemberState.DRAINED_CONFIG;
 
@@ -336,6 +337,14 @@ public final class FreshetKeys {
                     "The time after which the active controller unregisters a broker whose session has expired, in"
                             + " milliseconds, provided that the broker leads no partition and its WALs hold no records that"
                             + " are still needed. Set it on all controllers. If -1, brokers stay registered.")
+            .define(
+                    BROKER_SESSION_REVOCATION_ENABLE,
+                    BOOLEAN,
+                    true,
+                    LOW,
+                    "Whether the active controller starts a failover without waiting for broker.session.timeout.ms when"
+                            + " a broker's connection is closed and its listener refuses connections. Set it on all"
+                            + " controllers. If false, controllers do not connect to broker listeners.")
             .define(
                     CONTROLLED_SHUTDOWN_TIMEOUT_MS,
                     LONG,

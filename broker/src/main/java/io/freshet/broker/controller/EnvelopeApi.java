@@ -6,6 +6,7 @@ import io.freshet.broker.api.Replies;
 import io.freshet.protocol.KafkaRequest;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -17,10 +18,15 @@ import org.apache.kafka.common.requests.EnvelopeResponse;
  * are refused by whoever reads the command. Safe for use by many threads.
  */
 public final class EnvelopeApi {
-    private final Function<ByteBuffer, CompletableFuture<ByteBuffer>> commands;
+    private final BiFunction<KafkaRequest, ByteBuffer, CompletableFuture<ByteBuffer>> commands;
 
     /** @param commands answers a command's bytes, which stay valid until its future completes; never blocks */
     public EnvelopeApi(Function<ByteBuffer, CompletableFuture<ByteBuffer>> commands) {
+        this((request, command) -> commands.apply(command));
+    }
+
+    /** @param commands also receives the request that carried the command */
+    public EnvelopeApi(BiFunction<KafkaRequest, ByteBuffer, CompletableFuture<ByteBuffer>> commands) {
         this.commands = commands;
     }
 
@@ -32,6 +38,8 @@ public final class EnvelopeApi {
     private void answer(KafkaRequest request) {
         EnvelopeRequest envelope = (EnvelopeRequest) request.body();
         Replies.whenDone(
-                request, commands.apply(envelope.requestData()), answer -> new EnvelopeResponse(answer, Errors.NONE));
+                request,
+                commands.apply(request, envelope.requestData()),
+                answer -> new EnvelopeResponse(answer, Errors.NONE));
     }
 }

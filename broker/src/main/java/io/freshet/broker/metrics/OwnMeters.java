@@ -168,6 +168,7 @@ final class OwnMeters {
                         freshet_metadata_commands_total | | Commands accepted
                         freshet_metadata_commands_queued | | Commands waiting in the queue
                         freshet_metadata_rounds_total | | Command batches written
+                        freshet_metadata_sessions_revoked_total | | Broker sessions that this controller ended before they expired, because the broker refused connections
                         freshet_metadata_snapshots_total | | Snapshots written
                         freshet_metadata_mirror_active | | 1 on the quorum leader while it writes an asynchronous metadata mirror, otherwise 0
                         freshet_metadata_mirror_delay_seconds | | How long a write to the asynchronous metadata mirror has been due without progress

@@ -2,6 +2,7 @@
 package io.freshet.metadata.control;
 
 import io.freshet.common.stream.LeaderEras;
+import io.freshet.metadata.MemberState;
 import io.freshet.metadata.MoveWish;
 import io.freshet.metadata.control.Command.Decision;
 import io.freshet.metadata.record.MoveWishRecord;
@@ -131,6 +132,13 @@ final class ElectionCommands {
         Standing leader = standings.get(partition.leader);
         if (leader != null && !leader.isGone()) {
             return new ApiError(Errors.ELECTION_NOT_NEEDED);
+        }
+        MemberState member = state.manifests().members().member(partition.leader);
+        if (member != null && member.isRevoked()) {
+            return new ApiError(
+                    Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
+                    "Broker " + partition.leader
+                            + " is fenced but may still acknowledge writes; retry after broker.session.timeout.ms");
         }
         if (leader != null && leader.hasOpenWal()) {
             return new ApiError(

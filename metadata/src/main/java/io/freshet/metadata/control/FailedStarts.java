@@ -54,7 +54,7 @@ final class FailedStarts {
             return false;
         }
         MemberState member = state.manifests().members().member(brokerId);
-        boolean isOver = member != null && member.isLapsed();
+        boolean isOver = member != null && member.hasEnded();
         if (isOver && !waitingSinceNs.containsKey(brokerId)) {
             return false; // it may have served; others have begun to take over what it led, or cannot
         }

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -56,9 +57,20 @@ final class FailoverPlanner {
     }
 
     static FailoverPlanner of(Speculation state) {
+        return of(state, Standing.of(state));
+    }
+
+    /** The planner as it would be if the broker were gone and its WALs were sealed. */
+    static FailoverPlanner without(Speculation state, int brokerId) {
+        Map<Integer, Standing> standings = new TreeMap<>(Standing.of(state));
+        standings.computeIfPresent(brokerId, (id, standing) -> standing.lost());
+        return of(state, standings);
+    }
+
+    private static FailoverPlanner of(Speculation state, Map<Integer, Standing> standings) {
         MemberView members = state.manifests().members();
         return new FailoverPlanner(
-                state.image(), Standing.of(state), members::wishedOwner, members::hasLaneChanged, MAX_BATCH_BYTES);
+                state.image(), standings, members::wishedOwner, members::hasLaneChanged, MAX_BATCH_BYTES);
     }
 
     /** Where a partition was to move, {@link MoveWish#NONE} if nowhere. */

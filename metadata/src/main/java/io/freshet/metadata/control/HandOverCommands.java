@@ -27,7 +27,7 @@ final class HandOverCommands {
             Speculation state, int brokerId, long brokerEpoch, List<PartitionHandOver> partitions) {
         StreamCommands.requireBrokerEpoch(state.image(), brokerId, brokerEpoch);
         MemberState member = state.manifests().members().member(brokerId);
-        if (member != null && member.isLapsed()) {
+        if (member != null && member.hasEnded()) {
             throw new FreshetException(
                     ErrorKind.FENCED,
                     "The session of broker " + brokerId + ", epoch " + brokerEpoch

@@ -2,6 +2,7 @@
 package io.freshet.metadata.control;
 
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
+import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.control.Command.Decision;
@@ -50,7 +51,7 @@ final class MemberCommands {
     static Decision<Boolean> follow(Speculation state, BrokerHeartbeat heartbeat) {
         BrokerRegistration known = require(state.image(), heartbeat);
         MemberState member = state.manifests().members().member(heartbeat.brokerId());
-        if ((member != null && member.isLapsed()) || !isChange(known, heartbeat)) {
+        if ((member != null && member.hasEnded()) || !isChange(known, heartbeat)) {
             return Decision.of(List.of(), true);
         }
         BrokerRegistrationChangeRecord change =
@@ -73,20 +74,48 @@ final class MemberCommands {
         }
         List<ApiMessageAndVersion> records = new ArrayList<>();
         if (!known.fenced()) {
-            records.add(versioned(new BrokerRegistrationChangeRecord()
-                    .setBrokerId(brokerId)
-                    .setBrokerEpoch(brokerEpoch)
-                    .setFenced(BrokerRegistrationFencingChange.FENCE.value())));
+            records.add(fencing(known));
         }
         records.add(new MemberRecord(presentMember(state, known).lapsed()).versioned());
         return Decision.of(records, true);
+    }
+
+    /**
+     * Ends the session of a serving broker before it expires, if that lets other brokers take over a partition. Returns whether it did.
+     *
+     * <p>Nothing is revoked while the cluster has a link: a leader acknowledges the writes that it forwards without its WAL, so only its
+     * lease stops it.
+     */
+    static Decision<Boolean> revoke(Speculation state, int brokerId, long brokerEpoch) {
+        BrokerRegistration known = state.image().cluster().broker(brokerId);
+        if (known == null
+                || known.epoch() != brokerEpoch
+                || known.fenced()
+                || known.inControlledShutdown()
+                || FreshetVersion.of(state.image()) < FreshetVersion.REVOCATION
+                || state.links().size() > 0
+                || FailoverPlanner.without(state, brokerId).plan().isEmpty()) {
+            return Decision.of(List.of(), false);
+        }
+        return Decision.of(
+                List.of(
+                        fencing(known),
+                        new MemberRecord(presentMember(state, known).revoked()).versioned()),
+                true);
+    }
+
+    private static ApiMessageAndVersion fencing(BrokerRegistration known) {
+        return versioned(new BrokerRegistrationChangeRecord()
+                .setBrokerId(known.id())
+                .setBrokerEpoch(known.epoch())
+                .setFenced(BrokerRegistrationFencingChange.FENCE.value()));
     }
 
     /** Once a session is over others may bring in what its lanes held, and what they say counts. */
     static Decision<Boolean> noteLanes(Speculation state, int brokerId, long brokerEpoch, WalLanes lanes) {
         StreamCommands.requireBrokerEpoch(state.image(), brokerId, brokerEpoch);
         MemberState member = state.manifests().members().member(brokerId);
-        if (member == null || member.isLapsed() || member.lanes().equals(lanes)) {
+        if (member == null || member.hasEnded() || member.lanes().equals(lanes)) {
             return Decision.of(List.of(), false);
         }
         return Decision.of(List.of(new MemberRecord(member.holding(lanes)).versioned()), true);

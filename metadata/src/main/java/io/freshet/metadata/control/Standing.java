@@ -94,7 +94,7 @@ record Standing(
         if (registered == null) {
             return new Standing(id, null, true, false, false, false, hasOpenWal, lanes);
         }
-        boolean isGone = member != null && member.isLapsed();
+        boolean isGone = member != null && member.hasEnded();
         boolean isStopping = registered.inControlledShutdown();
         return new Standing(
                 id,

@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.control;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.ClusterController.HeartbeatAnswer;
 import io.freshet.metadata.FreshetVersion;
+import io.freshet.metadata.ListenerProbe;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.control.Command.Decision;
 import io.freshet.metadata.state.ClusterState;
+import io.micrometer.core.instrument.Counter;
 import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.image.ConfigurationsImage;
 import org.apache.kafka.image.MetadataImage;
@@ -65,6 +71,9 @@ public final class Upkeep {
     private long tickedAtNs;
     private @Nullable Stamp planned;
 
+    /** Null if sessions only expire. */
+    private @Nullable Revocations revocations;
+
     Upkeep(CommandQueue queue, Inputs inputs, long sessionTimeoutMs) {
         this.queue = queue;
         this.clock = inputs.clock();
@@ -74,6 +83,22 @@ public final class Upkeep {
         this.sessionTimeoutMs = sessionTimeoutMs;
         this.pauseNs = TimeUnit.MILLISECONDS.toNanos(sessionTimeoutMs / 2);
         this.tickedAtNs = clock.nanoTime();
+    }
+
+    /** From now on, the sessions of brokers whose processes are gone are revoked, and counted in {@code revoked}. */
+    public void revokeSessions(Function<BrokerRegistration, ListenerProbe> probes, Counter revoked) {
+        revocations = new Revocations(queue, clock, probes, revoked);
+    }
+
+    /** A connection that carried heartbeats of this registration was closed. */
+    public void onDisconnect(int brokerId, long brokerEpoch) {
+        withRevocations(present -> present.onDisconnect(brokerId, brokerEpoch));
+    }
+
+    private void withRevocations(Consumer<Revocations> action) {
+        if (revocations != null) {
+            action.accept(revocations);
+        }
     }
 
     /** What the plans depend on; equal stamps, equal plans. */
@@ -114,6 +139,7 @@ public final class Upkeep {
         }
         ending.clear();
         absent.onLeaderChange();
+        withRevocations(Revocations::onLeaderChange);
         tickedAtNs = nowNs;
     }
 
@@ -128,6 +154,7 @@ public final class Upkeep {
         tickedAtNs = clock.nanoTime();
         if (isLeading && isCluster(state)) {
             endSessions(state);
+            withRevocations(Revocations::tick);
             absent.tick(state);
             onApplied(state);
         }
@@ -151,11 +178,16 @@ public final class Upkeep {
         for (BrokerRegistration broker : state.image().cluster().brokers().values()) {
             int id = broker.id();
             if (sessions.isOver(id, broker.epoch()) && !isLapsed(state, id) && ending.add(id)) {
-                LOG.warn(
-                        "Fencing broker {}, epoch {}: no heartbeat received for {} ms",
-                        id,
-                        broker.epoch(),
-                        sessionTimeoutMs);
+                if (isRevoked(state, id)) {
+                    LOG.info("The revoked session of broker {}, epoch {}, has expired", id, broker.epoch());
+                } else {
+                    LOG.warn(
+                            "Fencing broker {}, epoch {}: no heartbeat received for {} ms",
+                            id,
+                            broker.epoch(),
+                            sessionTimeoutMs);
+                }
+                withRevocations(present -> present.onExpired(id));
                 queue.submit(now -> MemberCommands.lapse(now, id, broker.epoch()))
                         .whenComplete((done, error) -> ending.remove(id));
             }
@@ -164,6 +196,10 @@ public final class Upkeep {
 
     private static boolean isLapsed(ClusterState state, int brokerId) {
         return state.manifests().member(brokerId).map(MemberState::isLapsed).orElse(false);
+    }
+
+    private static boolean isRevoked(ClusterState state, int brokerId) {
+        return state.manifests().member(brokerId).map(MemberState::isRevoked).orElse(false);
     }
 
     /** The state has changed, perhaps: whatever can be planned on it now is. */
@@ -197,11 +233,23 @@ public final class Upkeep {
         if (isLapsed(state, heartbeat.brokerId())) {
             return CompletableFuture.completedFuture(over());
         }
+        if (isRevoked(state, known.id())) {
+            withRevocations(present -> present.onFalseAlarm(known.id()));
+            return CompletableFuture.completedFuture(over());
+        }
+        // The takeover of an express WAL relies on no lease beginning after a revocation is committed.
+        if (revocations != null && revocations.isRevoking(known.id(), known.epoch())) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE, "The session of broker " + known.id() + " may have been revoked; retry");
+        }
         // What is over by the clock will be so in the log: from here on there is no way back.
         if (isCluster(state) && sessions.isOver(heartbeat.brokerId(), heartbeat.brokerEpoch())) {
             return proven().thenApply(proven -> over());
         }
         sessions.renew(heartbeat.brokerId(), heartbeat.brokerEpoch());
+        if (FreshetVersion.of(state.image()) >= FreshetVersion.REVOCATION) {
+            withRevocations(present -> present.onHeartbeat(known));
+        }
         if (!MemberCommands.isChange(known, heartbeat)) {
             return proven().thenApply(proven -> answer(state, known, heartbeat));
         }
@@ -225,7 +273,8 @@ public final class Upkeep {
         boolean mayShutDown = heartbeat.wantsShutdown()
                 && known.inControlledShutdown()
                 && (!FailedStarts.leadsAnything(image, known.id()) || isAlone(state, known.id()));
-        return new HeartbeatAnswer(known.fenced(), mayShutDown, isLapsed(state, known.id()), sessionTimeoutMs);
+        boolean isOver = isLapsed(state, known.id()) || isRevoked(state, known.id());
+        return new HeartbeatAnswer(known.fenced(), mayShutDown, isOver, sessionTimeoutMs);
     }
 
     /** Whether nobody else could take what the broker leads. */

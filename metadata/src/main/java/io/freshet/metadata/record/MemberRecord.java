@@ -11,13 +11,14 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 
 /**
- * What is kept of a broker, as a whole: brokerId int, brokerEpoch long, flags byte (1 lapsed, 2 drained), count int, then
+ * What is kept of a broker, as a whole: brokerId int, brokerEpoch long, flags byte (1 lapsed, 2 drained, 4 revoked), count int, then
  * per entry of its {@link WalLanes} length int and text in UTF-8.
  */
 public final class MemberRecord extends OwnRecord {
     static final short API_KEY = FIRST_API_KEY + 12;
     private static final int LAPSED = 1;
     private static final int DRAINED = 2;
+    private static final int REVOKED = 4;
 
     private MemberState member = new MemberState(0, 0, false, false, WalLanes.NONE);
 
@@ -36,7 +37,7 @@ public final class MemberRecord extends OwnRecord {
 
     @Override
     public short since() {
-        return FreshetVersion.CLUSTER;
+        return member.isRevoked() ? FreshetVersion.REVOCATION : FreshetVersion.CLUSTER;
     }
 
     @Override
@@ -52,7 +53,9 @@ public final class MemberRecord extends OwnRecord {
     void encode(Writable out) {
         out.writeInt(member.brokerId());
         out.writeLong(member.brokerEpoch());
-        out.writeByte((byte) ((member.isLapsed() ? LAPSED : 0) | (member.isDrained() ? DRAINED : 0)));
+        out.writeByte((byte) ((member.isLapsed() ? LAPSED : 0)
+                | (member.isDrained() ? DRAINED : 0)
+                | (member.isRevoked() ? REVOKED : 0)));
         List<String> lanes = member.lanes().entries();
         out.writeInt(lanes.size());
         for (String lane : lanes) {
@@ -73,7 +76,12 @@ public final class MemberRecord extends OwnRecord {
             lanes.add(new String(in.readArray(in.readInt()), StandardCharsets.UTF_8));
         }
         member = new MemberState(
-                brokerId, brokerEpoch, (flags & LAPSED) != 0, (flags & DRAINED) != 0, WalLanes.ofEntries(lanes));
+                brokerId,
+                brokerEpoch,
+                (flags & LAPSED) != 0,
+                (flags & REVOKED) != 0,
+                (flags & DRAINED) != 0,
+                WalLanes.ofEntries(lanes));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.freshet.metadata.remote;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.command.CommandType;
 import io.freshet.metadata.command.CommandTypes;
 import io.freshet.metadata.remote.CommandCodec.Received;
@@ -11,6 +12,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,11 @@ public final class CommandService {
      * @return the answer's bytes, when the command is committed and applied here, or has failed
      */
     public CompletableFuture<ByteBuffer> answer(ByteBuffer command) {
+        return answer(command, heartbeat -> {});
+    }
+
+    /** The same, and calls {@code heartbeats} before it returns if the command is a heartbeat and this node leads. */
+    public CompletableFuture<ByteBuffer> answer(ByteBuffer command, Consumer<BrokerHeartbeat> heartbeats) {
         answered.increment();
         try {
             Received received = CommandCodec.command(command);
@@ -62,7 +69,7 @@ public final class CommandService {
                     || received.version() > type.get().version()) {
                 return answered(unknown(received, type));
             }
-            return run(type.get(), received);
+            return run(type.get(), received, heartbeats);
         } catch (RuntimeException e) {
             return answered(failure(e));
         }
@@ -76,10 +83,14 @@ public final class CommandService {
                         + " of metadata command " + name + " because it runs an older version; upgrade that node");
     }
 
-    private <Q, A> CompletableFuture<ByteBuffer> run(CommandType<Q, A> type, Received received) {
+    private <Q, A> CompletableFuture<ByteBuffer> run(
+            CommandType<Q, A> type, Received received, Consumer<BrokerHeartbeat> heartbeats) {
         Q question = CommandCodec.question(type, received);
-        return host.local()
-                .submit(type, question)
+        CompletableFuture<A> submitted = host.local().submit(type, question);
+        if (question instanceof BrokerHeartbeat heartbeat) {
+            heartbeats.accept(heartbeat);
+        }
+        return submitted
                 .thenApply(result -> CommandCodec.encodeDone(type, received.version(), host.appliedOffset(), result))
                 .exceptionally(e -> CommandCodec.encode(failure(e)));
     }

@@ -21,6 +21,7 @@ final class Rows {
     private static final byte VERSION = 0;
     private static final int LAPSED = 1;
     private static final int DRAINED = 2;
+    private static final int REVOKED = 4;
 
     private Rows() {}
 
@@ -109,7 +110,9 @@ final class Rows {
         ByteBuffer out = ByteBuffer.allocate(1 + 8 + 1 + 4 + namesBytes)
                 .put(VERSION)
                 .putLong(member.brokerEpoch())
-                .put((byte) ((member.isLapsed() ? LAPSED : 0) | (member.isDrained() ? DRAINED : 0)))
+                .put((byte) ((member.isLapsed() ? LAPSED : 0)
+                        | (member.isDrained() ? DRAINED : 0)
+                        | (member.isRevoked() ? REVOKED : 0)))
                 .putInt(names.size());
         names.forEach(name -> out.putInt(name.length).put(name));
         return out.array();
@@ -128,7 +131,12 @@ final class Rows {
         }
         int brokerId = ByteBuffer.wrap(key).getInt();
         return new MemberState(
-                brokerId, brokerEpoch, (flags & LAPSED) != 0, (flags & DRAINED) != 0, WalLanes.ofEntries(lanes));
+                brokerId,
+                brokerEpoch,
+                (flags & LAPSED) != 0,
+                (flags & REVOKED) != 0,
+                (flags & DRAINED) != 0,
+                WalLanes.ofEntries(lanes));
     }
 
     static MoveWish decodeWish(byte[] key, byte[] value) {

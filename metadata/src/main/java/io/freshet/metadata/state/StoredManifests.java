@@ -174,7 +174,7 @@ final class StoredManifests implements Manifests {
 
     /** An owner that has registered anew seals its older WALs itself when it starts. */
     private boolean isGone(int brokerId, @Nullable MemberState owner) {
-        return owner == null ? image.get().cluster().broker(brokerId) == null : owner.isLapsed();
+        return owner == null ? image.get().cluster().broker(brokerId) == null : owner.hasEnded();
     }
 
     @Override

@@ -87,7 +87,8 @@ final class TlsChoice extends ByteToMessageDecoder {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
-        if (requireNonNull(timeout).cancel(false)) {
+        // A connection that sent nothing is a probe of the port, not a failed handshake.
+        if (requireNonNull(timeout).cancel(false) && actualReadableBytes() > 0) {
             fail(ctx, new ClosedChannelException());
         }
         super.channelInactive(ctx);

@@ -83,7 +83,7 @@ final class ControllerListener implements AutoCloseable {
         LoginApis.registerLogins(router);
         ControlApis.registerForControllers(router, configs, node, rights);
         new RaftApis(node).register(router);
-        new EnvelopeApi(node::answerCommand).register(router);
+        new EnvelopeApi(new HeartbeatConnections(node)::answer).register(router);
         router.register(ApiKeys.DESCRIBE_CLUSTER, new ControllersHandler(node.clusterId(), leader, rights));
         router.register(
                 ApiKeys.API_VERSIONS,

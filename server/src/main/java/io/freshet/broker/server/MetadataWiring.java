@@ -7,6 +7,7 @@ import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.Rights;
 import io.freshet.broker.authentication.ListenerSecurities;
 import io.freshet.broker.authentication.PeerConnections;
+import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.KafkaSettings;
 import io.freshet.broker.config.QuorumSettings;
 import io.freshet.broker.config.ServerConfig;
@@ -130,6 +131,11 @@ final class MetadataWiring {
         listener.ifPresent(bound -> bound.serve(node, brokerConfigs, forward, rights.rights()));
         if (quorum.isController()) {
             opened.add("controller registration", registering(node)).tell();
+            if (config.kafka().getBoolean(FreshetKeys.BROKER_SESSION_REVOCATION_ENABLE)) {
+                SocketProbes probes = new SocketProbes(
+                        config.kafka().interBrokerListenerName().value());
+                node.revokeSessions(opened.add("broker probes", probes)::of);
+            }
         }
         opened.add(
                 "metadata mirror",

@@ -24,7 +24,7 @@ public record QuorumCompaction(MetadataNode node, BooleanSupplier mayLease) impl
                 node,
                 () -> node.manifests()
                         .member(brokerId)
-                        .filter(MemberState::isLapsed)
+                        .filter(MemberState::hasEnded)
                         .isEmpty());
     }
 

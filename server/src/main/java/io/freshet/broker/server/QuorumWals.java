@@ -38,7 +38,7 @@ public record QuorumWals(Supplier<MetadataImage> image, Manifests manifests) imp
         }
         Optional<MemberState> session =
                 manifests.member(brokerId).filter(member -> member.brokerEpoch() == present.epoch());
-        if (session.filter(MemberState::isLapsed).isPresent()) {
+        if (session.filter(MemberState::hasEnded).isPresent()) {
             return Standing.LAPSED;
         }
         if (present.epoch() > brokerEpoch) {

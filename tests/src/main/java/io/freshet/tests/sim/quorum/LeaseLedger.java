@@ -10,9 +10,12 @@ public final class LeaseLedger {
     /** Leases end before, by a sixth of the session; clocks drift by two hundredths at most. */
     private static final long LONGEST_LEASE_NANOS = QuorumWorld.SESSION_MS * 1_000_000 * 5 / 6 * 103 / 100;
 
+    private static final long SESSION_NANOS = QuorumWorld.SESSION_MS * 1_000_000;
+
     private final QuorumWorld world;
     private final QuorumLedger ledger;
     private final Map<Registration, Long> leases = new HashMap<>();
+    private final Map<Registration, Long> revokedAtNanos = new HashMap<>();
 
     LeaseLedger(QuorumWorld world, QuorumLedger ledger) {
         this.world = world;
@@ -23,7 +26,25 @@ public final class LeaseLedger {
 
     /** A heartbeat that was sent at {@code sentNanos}, true time, was answered: the broker may act for a while. */
     void leased(int brokerId, long brokerEpoch, long sentNanos) {
-        leases.merge(new Registration(brokerId, brokerEpoch), sentNanos, Math::max);
+        Registration registration = new Registration(brokerId, brokerEpoch);
+        leases.merge(registration, sentNanos, Math::max);
+        Long revokedNanos = revokedAtNanos.get(registration);
+        ledger.check(
+                revokedNanos == null || sentNanos + LONGEST_LEASE_NANOS <= revokedNanos + SESSION_NANOS,
+                () -> registration
+                        + " gets a lease that outlasts the revocation of its session by more than a session");
+    }
+
+    /** A session is revoked. The broker may still hold its lease, but no lease lasts longer than a session from now. */
+    void revoked(MemberState member) {
+        Registration registration = new Registration(member.brokerId(), member.brokerEpoch());
+        if (revokedAtNanos.putIfAbsent(registration, world.time.nowNanos()) == null) {
+            boolean isRunning = world.brokers().stream()
+                    .anyMatch(broker -> broker.id() == member.brokerId()
+                            && broker.brokerEpoch() == member.brokerEpoch()
+                            && broker.mayServe());
+            world.counts.add(isRunning ? "session of a serving broker is revoked" : "session is revoked");
+        }
     }
 
     /** The quorum has written down, by the controller of {@code controllerId}, that a session is over. */

@@ -128,6 +128,7 @@ public final class NodeRun {
     public void start() {
         quorum.fault().thenAccept(this::failed);
         quorum.addListener((delta, image) -> world.ledger.seen(this, delta, image));
+        world.alarms.onStart(this);
         quorum.start();
         if (node.isBroker()) {
             quorum.ready().thenRun(this::join);
@@ -189,6 +190,7 @@ public final class NodeRun {
         Member mine = broker;
         if (mine != null) {
             mine.processDied();
+            world.alarms.onDeath(mine);
         }
     }
 }

@@ -22,6 +22,7 @@ final class QuorumChaos {
     void start() {
         world.process.after(TICK_MS, "chaos", this::tick);
         world.voterChanges.start();
+        world.alarms.start();
     }
 
     /** Nothing bad happens from now on, and what is down comes up again; but in some runs one broker is gone for good. */

@@ -137,6 +137,9 @@ public final class QuorumLedger {
             } else if (entry.message() instanceof MemberRecord member
                     && member.member().isLapsed()) {
                 leases.lapsed(member.member(), leaders.getOrDefault(batch.epoch(), -1));
+            } else if (entry.message() instanceof MemberRecord member
+                    && member.member().isRevoked()) {
+                leases.revoked(member.member());
             }
         }
     }

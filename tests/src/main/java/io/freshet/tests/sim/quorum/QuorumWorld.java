@@ -35,6 +35,7 @@ public final class QuorumWorld {
 
     public final SimNetwork network;
     final VoterChanges voterChanges;
+    final Alarms alarms;
     public final QuorumLedger ledger;
     public final SharedWals wals = new SharedWals();
     public final List<SimNode> nodes = new ArrayList<>();
@@ -74,6 +75,7 @@ public final class QuorumWorld {
         this.network = new SimNetwork(this);
         build(states);
         this.voterChanges = new VoterChanges(this, seed);
+        this.alarms = new Alarms(this, seed);
     }
 
     /** Three or five voters that are brokers too, or some brokers beside them. */
