@@ -16,7 +16,7 @@ public sealed interface StoredRange {
     }
 
     /**
-     * In a slot of this registration's S3 WAL. The slot is deleted soon after its records are committed.
+     * In a slot of this registration's S3 WAL or express WAL. The slot is deleted soon after its records are committed.
      *
      * @param sizeBytes of the records in this range
      * @param leaderEpoch under which they were appended
@@ -27,6 +27,7 @@ public sealed interface StoredRange {
             long endOffset,
             int sizeBytes,
             int leaderEpoch,
+            boolean isExpress,
             long slot,
             int slotSizeBytes,
             boolean isSlotComplete)

@@ -39,6 +39,11 @@ public interface WriteAheadLog extends AutoCloseable {
         return 0;
     }
 
+    /** Whether this is an express WAL, whose slots are numbered independently of those of the broker's S3 WAL. */
+    default boolean isExpress() {
+        return false;
+    }
+
     /** The time after which this WAL needs its records to be uploaded at present, if that is sooner than the configured age. */
     default long maxUploadAgeMs() {
         return Long.MAX_VALUE;

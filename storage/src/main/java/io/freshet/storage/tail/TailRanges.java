@@ -38,6 +38,7 @@ final class TailRanges {
                                     end,
                                     sizeBytes,
                                     first.leaderEpoch(),
+                                    wal.isExpress(),
                                     first.lsn(),
                                     slotSizeBytes,
                                     first.lsn() < wal.endLsn()));

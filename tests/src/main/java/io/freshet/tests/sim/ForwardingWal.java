@@ -44,6 +44,11 @@ public class ForwardingWal implements WriteAheadLog {
     }
 
     @Override
+    public boolean isExpress() {
+        return real.isExpress();
+    }
+
+    @Override
     public long capacityBytes() {
         return real.capacityBytes();
     }

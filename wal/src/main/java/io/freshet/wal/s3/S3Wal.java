@@ -37,7 +37,7 @@ public final class S3Wal implements WriteAheadLog {
     private static final int QUEUE_CHUNK = 1024;
 
     /** A takeover reads every slot that has not been trimmed, so their number determines the failover time of a fast WAL. */
-    private static final int SLOTS_BEFORE_UPLOAD = 256;
+    public static final int SLOTS_BEFORE_UPLOAD = 256;
 
     private static final long URGENT_UPLOAD_AGE_MS = 1_000;
     private static final long END_NOTE_TIMEOUT_MS = 2_000;
@@ -202,6 +202,11 @@ public final class S3Wal implements WriteAheadLog {
     @Override
     public int slotSizeBytes(long lsn) {
         return trimmer.sizeBytes(lsn);
+    }
+
+    @Override
+    public boolean isExpress() {
+        return watch != null;
     }
 
     /** Uploads are urgent when many slots would slow down a takeover, or when slots have lost their spare copy. */

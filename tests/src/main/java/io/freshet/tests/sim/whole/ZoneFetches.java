@@ -18,6 +18,7 @@ import io.freshet.tests.sim.FaultCounts;
 import io.freshet.tests.sim.ProcessStorage;
 import io.freshet.tests.sim.SimProcess;
 import io.freshet.tests.sim.quorum.Member;
+import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -57,7 +58,8 @@ final class ZoneFetches {
         this.reader = new ZoneReader(new ZoneReader.Parts(
                 member.id(),
                 broker.calls(),
-                storage.objects(),
+                WalStores.of(storage.objects()),
+                brokerId -> member.run().quorum().manifests().wals(brokerId),
                 storage.streams().segmentReader(),
                 process,
                 process,
@@ -85,7 +87,7 @@ final class ZoneFetches {
         }
 
         @Override
-        public void slotRequested() {
+        public void slotRequested(boolean isMainStore) {
             counts.add("zone reader reads a slot");
         }
     }

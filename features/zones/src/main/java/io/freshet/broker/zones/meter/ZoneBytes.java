@@ -27,7 +27,9 @@ public final class ZoneBytes {
         /** From this relay to an owner. */
         RELAY,
         /** From an owner to this zone reader. */
-        TAIL
+        TAIL,
+        /** Only for requests: from a store of a WAL, other than the cluster's object store, to this zone reader. */
+        WAL
     }
 
     private record Path(Kind kind, String from, String to) {}
@@ -57,7 +59,7 @@ public final class ZoneBytes {
         }
     }
 
-    /** This broker read a relay's object ({@link Kind#RELAY}) or a slot of another broker's S3 WAL ({@link Kind#TAIL}). */
+    /** This broker read a relay's object ({@link Kind#RELAY}) or a slot of another broker ({@link Kind#TAIL}, {@link Kind#WAL}). */
     public void storeRead(Kind kind) {
         counter(storeReads, kind, "freshet.zone.store.reads").increment();
     }

@@ -16,11 +16,11 @@ record Extent(long offsetCount, Location location) {
     record Inline(ByteBuffer batches) implements Location {}
 
     /**
-     * A slot of the owner's S3 WAL.
+     * A slot of the owner's S3 WAL or express WAL.
      *
      * @param epochAge the partition's leader epoch minus the one under which the records were appended
      */
-    record Slot(long number, int sizeBytes, int epochAge) implements Location {}
+    record Slot(boolean isExpress, long number, int sizeBytes, int epochAge) implements Location {}
 
     /** A committed segment. */
     record Segment(StreamSegment segment) implements Location {}
@@ -28,7 +28,7 @@ record Extent(long offsetCount, Location location) {
     /** Refers to a range in the object store. */
     static Location locationOf(StoredRange range, int leaderEpoch) {
         return range instanceof StoredRange.InSlot slot
-                ? new Slot(slot.slot(), slot.slotSizeBytes(), leaderEpoch - slot.leaderEpoch())
+                ? new Slot(slot.isExpress(), slot.slot(), slot.slotSizeBytes(), leaderEpoch - slot.leaderEpoch())
                 : new Segment(((StoredRange.InSegment) range).segment());
     }
 

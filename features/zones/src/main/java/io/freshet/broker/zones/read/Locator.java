@@ -9,6 +9,7 @@ import io.freshet.storage.StoredRange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -35,11 +36,11 @@ final class Locator {
 
     /** Whether the records that are in slots are smaller than {@code inlineBytes} for each GET that they would need. */
     static boolean isCheaperInline(List<StoredRange> ranges, int inlineBytes) {
-        Set<Long> slots = new HashSet<>();
+        Set<Map.Entry<Boolean, Long>> slots = new HashSet<>();
         long sizeBytes = 0;
         for (StoredRange range : ranges) {
             if (range instanceof StoredRange.InSlot inSlot) {
-                slots.add(inSlot.slot());
+                slots.add(Map.entry(inSlot.isExpress(), inSlot.slot()));
                 sizeBytes += inSlot.sizeBytes();
             }
         }

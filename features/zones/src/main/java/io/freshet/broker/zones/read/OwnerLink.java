@@ -4,6 +4,7 @@ package io.freshet.broker.zones.read;
 import io.freshet.broker.zones.calls.BrokerCalls.Subject;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -69,7 +70,8 @@ final class OwnerLink {
     }
 
     SlotKey keyOf(Extent.Slot slot) {
-        return new SlotKey(ownerId, session.id.brokerEpoch(), slot.number());
+        long brokerEpoch = session.id.brokerEpoch();
+        return new SlotKey(ownerId, slot.isExpress() ? WalEpochs.express(brokerEpoch) : brokerEpoch, slot.number());
     }
 
     RemotePartition use(PartitionKey key) {

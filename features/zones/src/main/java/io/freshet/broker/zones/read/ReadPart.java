@@ -71,7 +71,8 @@ public final class ReadPart implements ZonePart, FetchRouter {
         ZoneReader started = new ZoneReader(new ZoneReader.Parts(
                 broker.config().nodeId(),
                 context.calls(),
-                broker.storage().store(),
+                broker.storage().walStores(),
+                brokerId -> broker.metadata().manifests().wals(brokerId),
                 broker.storage().streams().segmentReader(),
                 broker.services().clock(),
                 broker.services().scheduler(),
@@ -98,8 +99,8 @@ public final class ReadPart implements ZonePart, FetchRouter {
         }
 
         @Override
-        public void slotRequested() {
-            context.bytes().storeRead(ZoneBytes.Kind.TAIL);
+        public void slotRequested(boolean isMainStore) {
+            context.bytes().storeRead(isMainStore ? ZoneBytes.Kind.TAIL : ZoneBytes.Kind.WAL);
         }
     }
 

@@ -3,8 +3,8 @@ package io.freshet.broker.zones.read;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.stream.ObjectKeys;
 import io.freshet.storage.format.SlotObjects;
+import io.freshet.wal.s3.SlotFormat.SlotContent;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -27,6 +27,7 @@ final class Slots {
     private final ZoneReader.Parts parts;
     private final Steps steps;
     private final TailCache cache;
+    private final SlotStores stores;
     private final Map<SlotKey, Loaded> loaded = new HashMap<>();
     private final Map<SlotKey, Load> loads = new HashMap<>();
     private final Queue<Load> queued = new ArrayDeque<>();
@@ -44,14 +45,19 @@ final class Slots {
 
         Loaded(SlotKey key, ByteBuffer bytes) {
             this.key = key;
-            FORMAT.read(key, bytes, key.slot(), (lsn, streamId, leaderEpoch, baseOffset, endOffset, batches) -> {
-                ByteBuffer copy =
-                        ByteBuffer.allocate(batches.remaining()).put(batches).flip();
-                blocksByStream
-                        .computeIfAbsent(streamId, id -> new ArrayList<>(1))
-                        .add(new Block(leaderEpoch, baseOffset, endOffset, copy));
-                heapBytes += copy.capacity() + BLOCK_OVERHEAD_BYTES;
-            });
+            SlotContent content = FORMAT.read(
+                    key, bytes, key.slot(), (lsn, streamId, leaderEpoch, baseOffset, endOffset, batches) -> {
+                        ByteBuffer copy = ByteBuffer.allocate(batches.remaining())
+                                .put(batches)
+                                .flip();
+                        blocksByStream
+                                .computeIfAbsent(streamId, id -> new ArrayList<>(1))
+                                .add(new Block(leaderEpoch, baseOffset, endOffset, copy));
+                        heapBytes += copy.capacity() + BLOCK_OVERHEAD_BYTES;
+                    });
+            if (content.isFence()) {
+                throw new FreshetException(ErrorKind.MISSING, key + " holds a fence instead of records");
+            }
         }
 
         @Override
@@ -69,6 +75,7 @@ final class Slots {
         this.parts = parts;
         this.steps = steps;
         this.cache = cache;
+        this.stores = new SlotStores(parts, steps);
     }
 
     /** The stream's blocks in offset order, or null if the slot is not in memory. */
@@ -117,21 +124,10 @@ final class Slots {
         while (!queued.isEmpty() && hasRoom(queued.element().sizeBytes)) {
             Load load = queued.remove();
             loadingBytes += load.sizeBytes;
-            parts.tailBytes().slotRequested();
-            steps.whenDone(read(load), (slot, error) -> finish(load, slot, error));
+            steps.whenDone(
+                    stores.read(load.key, load.sizeBytes, bytes -> new Loaded(load.key, bytes)),
+                    (slot, error) -> finish(load, slot, error));
         }
-    }
-
-    private CompletableFuture<Loaded> read(Load load) {
-        SlotKey key = load.key;
-        return CompletableFuture.completedFuture(ObjectKeys.slotKey(key.brokerId(), key.brokerEpoch(), key.slot()))
-                .thenComposeAsync(
-                        name -> {
-                            ByteBuffer bytes = ByteBuffer.allocate(load.sizeBytes);
-                            return parts.store().read(name, 0, bytes).thenApply(done -> bytes.flip());
-                        },
-                        parts.executor())
-                .thenApplyAsync(bytes -> new Loaded(key, bytes), parts.executor());
     }
 
     private void finish(Load load, Loaded slot, @Nullable Throwable error) {

@@ -86,7 +86,10 @@ final class Wire {
                 int index = slots.computeIfAbsent(slot, unknown -> next);
                 number((long) FIRST_SLOT + index);
                 if (index == next) {
-                    number(slot.number()).number(slot.sizeBytes()).number(slot.epochAge());
+                    flag(slot.isExpress())
+                            .number(slot.number())
+                            .number(slot.sizeBytes())
+                            .number(slot.epochAge());
                 }
             } else {
                 StreamSegment segment = ((Extent.Segment) location).segment();
@@ -206,7 +209,7 @@ final class Wire {
                         new StreamSegment(number(), number(), number(), number(), number(), signed(), signed()));
             }
             if (tag == FIRST_SLOT + slots.size()) {
-                slots.add(new Extent.Slot(number(), integer(), integer()));
+                slots.add(new Extent.Slot(flag(), number(), integer(), integer()));
             }
             return slots.get(tag - FIRST_SLOT);
         }

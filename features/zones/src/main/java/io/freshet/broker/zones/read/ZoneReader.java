@@ -7,16 +7,19 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
-import io.freshet.objectstore.ObjectStore;
+import io.freshet.common.stream.WalState;
 import io.freshet.storage.read.SegmentReader;
+import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Serves fetches for partitions that other brokers lead. Thread-safe; never blocks. */
@@ -31,6 +34,7 @@ public final class ZoneReader implements AutoCloseable {
     /**
      * The collaborators.
      *
+     * @param wals the WALs of a broker, which list the stores of their slots
      * @param executor verifies slots and completes fetches; it must queue tasks instead of running them in the calling thread
      * @param isStrict whether records must come from the object store if they are there
      * @param cacheBytes the heap for slots and for records that came over the network
@@ -38,7 +42,8 @@ public final class ZoneReader implements AutoCloseable {
     public record Parts(
             int brokerId,
             BrokerCalls calls,
-            ObjectStore store,
+            WalStores stores,
+            IntFunction<List<WalState>> wals,
             SegmentReader segments,
             Clock clock,
             Scheduler scheduler,
@@ -53,8 +58,8 @@ public final class ZoneReader implements AutoCloseable {
         /** Record bytes came over the network. */
         void received(int ownerId, long bytes);
 
-        /** A GET request for a slot was sent. */
-        default void slotRequested() {}
+        /** A GET request for a slot was sent, to the cluster's object store or to a store of the WAL. */
+        default void slotRequested(boolean isMainStore) {}
     }
 
     public ZoneReader(Parts parts) {

@@ -109,14 +109,14 @@ final class ModelLog implements OwnedLog {
     }
 
     /** @param slotSizeBytes 0 for the block WAL */
-    void acknowledge(long slot, int slotSizeBytes) {
+    void acknowledge(boolean isExpress, long slot, int slotSizeBytes) {
         int size = pending().payloadSizeBytes();
         tail.put(
                 highWatermark,
                 slotSizeBytes == 0
                         ? new StoredRange.InMemory(highWatermark, endOffset, size)
                         : new StoredRange.InSlot(
-                                highWatermark, endOffset, size, LEADER_EPOCH, slot, slotSizeBytes, true));
+                                highWatermark, endOffset, size, LEADER_EPOCH, isExpress, slot, slotSizeBytes, true));
         highWatermark = endOffset;
         List.copyOf(listeners).forEach(Runnable::run);
     }
@@ -216,6 +216,7 @@ final class ModelLog implements OwnedLog {
                                 in.endOffset(),
                                 in.sizeBytes(),
                                 LEADER_EPOCH,
+                                in.isExpress(),
                                 in.slot(),
                                 in.slotSizeBytes(),
                                 isSlotComplete)

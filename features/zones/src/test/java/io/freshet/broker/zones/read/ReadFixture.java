@@ -19,6 +19,10 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalPlacement;
+import io.freshet.common.stream.WalState;
+import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.memory.MemoryDriver;
@@ -31,6 +35,7 @@ import io.freshet.storage.format.SlotObjects;
 import io.freshet.storage.read.SegmentReader;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
+import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Proxy;
@@ -38,6 +43,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +73,7 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
     static final int OWNER = 1;
     static final int CALL_MS = 1;
     static final int GET_MS = 30;
-    private static final long BROKER_EPOCH = 9;
+    static final long BROKER_EPOCH = 9;
 
     final List<ModelLog> logs = new ArrayList<>();
     final ScriptedPartition local = new ScriptedPartition(new TopicIdPartition(new Uuid(2, 2), 0, "local"));
@@ -87,6 +93,8 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
     long wireBytes;
     long inlineBytes;
     int slotReads;
+    /** The owner's WALs that have stores of their own, as the reader's metadata lists them. */
+    final List<WalState> wals = new ArrayList<>();
 
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::dueMs).thenComparingLong(Task::order));
@@ -95,7 +103,8 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
     private final FetchHandler fetches;
     private final List<String> slotKeys = new ArrayList<>();
     private long counter;
-    private long nextSlot;
+    private final Map<String, ObjectStore> walStores = new HashMap<>();
+    private final Map<Long, Long> nextSlots = new HashMap<>();
 
     private record Task(long dueMs, long order, Runnable work) {}
 
@@ -110,7 +119,18 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
         Executor executor = task -> schedule(0, task);
         restartOwner();
         reader = new ZoneReader(new ZoneReader.Parts(
-                2, this, slowStore(), this, this, this, executor, meters, () -> isStrict, cacheBytes, this));
+                2,
+                this,
+                new WalStores(slowStore(), walStores::get, "test", 0),
+                brokerId -> wals,
+                this,
+                this,
+                this,
+                executor,
+                meters,
+                () -> isStrict,
+                cacheBytes,
+                this));
         LedPartitions<PartitionQueries> led =
                 new LedPartitions<>(id -> Optional.of(local), () -> MetadataImage.EMPTY, () -> true);
         fetches = new FetchHandler(led, FetchSessions.create(this, 16), this, 1 << 20, meters, Rights.ALL);
@@ -140,6 +160,20 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
                         get().thenCompose(done -> store.read((String) args[0], (long) args[1], (ByteBuffer) args[2])));
     }
 
+    /** Places a WAL of the owner in new stores. */
+    List<ModelStore> place(long walEpoch, int storeCount) {
+        List<ModelStore> created = new ArrayList<>();
+        List<WalStore> placed = new ArrayList<>();
+        for (int i = 0; i < storeCount; i++) {
+            String uri = "memory:" + walStores.size();
+            created.add(new ModelStore(this));
+            walStores.put(uri, created.get(i).port());
+            placed.add(new WalStore(uri, "mark"));
+        }
+        wals.add(new WalState(OWNER, walEpoch, 0, WalState.NOT_SEALED, new WalPlacement(1, placed)));
+        return created;
+    }
+
     private CompletableFuture<Void> get() {
         return isStoreDown ? new CompletableFuture<>() : after(GET_MS);
     }
@@ -167,15 +201,20 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
 
     /** Writes the pending batches of all partitions as one slot, and returns what acknowledges each partition. */
     List<Runnable> putSlot() {
-        long slot = nextSlot++;
+        return putSlot(BROKER_EPOCH, List.of(store));
+    }
+
+    List<Runnable> putSlot(long walEpoch, List<ObjectStore> targets) {
+        long slot = nextSlots.merge(walEpoch, 1L, Long::sum) - 1;
         var encoded = new SlotObjects(4096)
                 .encode(
-                        new SlotName(new SlotKey(OWNER, BROKER_EPOCH, slot), OWNER, slot + 1),
+                        new SlotName(new SlotKey(OWNER, walEpoch, slot), OWNER, slot + 1),
                         withPending().stream().map(ModelLog::pending).toList());
-        slotKeys.add(ObjectKeys.slotKey(OWNER, BROKER_EPOCH, slot));
-        store.put(slotKeys.get(slotKeys.size() - 1), encoded.body());
+        slotKeys.add(ObjectKeys.slotKey(OWNER, walEpoch, slot));
+        targets.forEach(target -> target.put(slotKeys.get(slotKeys.size() - 1), encoded.body()));
         return withPending().stream()
-                .<Runnable>map(log -> () -> log.acknowledge(slot, (int) encoded.sizeBytes()))
+                .<Runnable>map(
+                        log -> () -> log.acknowledge(WalEpochs.isExpress(walEpoch), slot, (int) encoded.sizeBytes()))
                 .toList();
     }
 
@@ -184,7 +223,7 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
     }
 
     void writeBlock() {
-        withPending().forEach(log -> log.acknowledge(0, 0));
+        withPending().forEach(log -> log.acknowledge(false, 0, 0));
     }
 
     void commit() {
@@ -339,7 +378,7 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
     }
 
     @Override
-    public void slotRequested() {
+    public void slotRequested(boolean isMainStore) {
         slotReads++;
     }
 
