@@ -7,6 +7,8 @@ import static io.freshet.cli.output.TextTable.right;
 import io.freshet.broker.cost.CostReport;
 import io.freshet.broker.cost.CostReport.Saving;
 import io.freshet.broker.cost.CostReport.TopicCost;
+import io.freshet.broker.cost.CostReport.WalStoreCost;
+import io.freshet.broker.cost.ExpressEstimate;
 import io.freshet.broker.cost.ZoneReport;
 import io.freshet.cli.output.TextTable;
 import java.util.ArrayList;
@@ -51,8 +53,56 @@ final class CostText {
         if (zones != null) {
             addZones(lines, zones, top);
         }
+        if (report.walStores() != null && !report.walStores().isEmpty()) {
+            addWalStores(lines, report.walStores());
+        }
         addNotes(lines, report);
+        if (report.express() != null) {
+            addExpress(lines, report.express());
+        }
         return lines;
+    }
+
+    private static void addWalStores(List<String> lines, List<WalStoreCost> stores) {
+        TextTable table = new TextTable(
+                left("WAL stores (included above)"),
+                right("a month"),
+                right("writes"),
+                right("reads"),
+                right("written"),
+                right("read"));
+        stores.forEach(store -> table.row(
+                store.lane(),
+                money(store.perMonth()),
+                String.format(Locale.ROOT, "%,d", store.requests().writes()),
+                String.format(Locale.ROOT, "%,d", store.requests().reads()),
+                size(store.requests().writtenBytes()),
+                size(store.requests().readBytes())));
+        lines.add("");
+        lines.addAll(table.takeLines());
+    }
+
+    private static void addExpress(List<String> lines, ExpressEstimate express) {
+        lines.add("");
+        lines.add("For each broker with a steady load on the express WAL, calculated from prices and settings:");
+        lines.add(String.format(
+                Locale.ROOT,
+                "  The floor is %s per month at %.0f slots per second, including %s for more frequent uploads",
+                money(express.floor()),
+                express.slotsPerSecond(),
+                money(express.uploads())));
+        lines.add(String.format(
+                Locale.ROOT,
+                "  Each GiB adds %.4f, and Kafka's replication across zones costs %.4f: the lane is %s",
+                express.perGb(),
+                express.replicationPerGb(),
+                express.breakEvenMibPerSecond() == null
+                        ? "never cheaper"
+                        : String.format(Locale.ROOT, "cheaper above %.1f MiB/s", express.breakEvenMibPerSecond())));
+        if (express.assumesFreeTransfer()) {
+            lines.add(
+                    "  This assumes free transfer to stores in other zones, which is unverified; see docs/guides/cost.md");
+        }
     }
 
     private static void addZones(List<String> lines, ZoneReport zones, int top) {

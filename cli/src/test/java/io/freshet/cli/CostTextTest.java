@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.broker.cost.CostReport;
 import io.freshet.broker.cost.CostReport.Saving;
 import io.freshet.broker.cost.CostReport.TopicCost;
+import io.freshet.broker.cost.CostReport.WalStoreCost;
+import io.freshet.broker.cost.ExpressEstimate;
+import io.freshet.broker.cost.StoreRequests;
 import io.freshet.broker.cost.ZoneReport;
 import io.freshet.broker.cost.ZoneReport.Traffic;
 import io.freshet.broker.traffic.ClientsWithoutZone.Client;
@@ -32,6 +35,8 @@ class CostTextTest {
                         new TopicCost("a\u001b[2Jb", 5, 5, 0, 0, 0, 0, List.of())),
                 List.of(LATER),
                 silent,
+                null,
+                null,
                 null);
     }
 
@@ -56,6 +61,39 @@ class CostTextTest {
     }
 
     @Test
+    void walStoresAndTheExpressEstimateFollowTheTopics() {
+        WalStoreCost stores =
+                new WalStoreCost("express", new StoreRequests(540_000, 10_800, 0, 3L << 30, 1 << 20), 452.5);
+        ExpressEstimate express = new ExpressEstimate(50, 448.03, 2.35, 0.0096, 0.04, 5.74, true);
+        CostReport report = new CostReport(
+                "USD",
+                "a test",
+                7200,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                List.of(stores),
+                express);
+
+        assertThat(CostText.lines(report, 1))
+                .endsWith(
+                        "WAL stores (included above)  a month   writes   reads  written     read",
+                        "express                       452.50  540,000  10,800  3.0 GiB  1.0 MiB",
+                        "",
+                        "For each broker with a steady load on the express WAL, calculated from prices and settings:",
+                        "  The floor is 448.03 per month at 50 slots per second, including 2.35 for more frequent uploads",
+                        "  Each GiB adds 0.0096, and Kafka's replication across zones costs 0.0400: the lane is cheaper above 5.7 MiB/s",
+                        "  This assumes free transfer to stores in other zones, which is unverified; see docs/guides/cost.md");
+    }
+
+    @Test
     void zonesShowWhatCrossedWhatWasSavedAndWhoHasNoZone() {
         ZoneReport zones = new ZoneReport(
                 true,
@@ -67,8 +105,8 @@ class CostTextTest {
                 91,
                 List.of(),
                 List.of(new Client("a\u001b[2Jb", "app", "10.0.0.1", 1 << 20)));
-        CostReport report =
-                new CostReport("USD", "a test", 7200, 0, 0, 0, 91, 0, 0, List.of(), List.of(), List.of(), zones);
+        CostReport report = new CostReport(
+                "USD", "a test", 7200, 0, 0, 0, 91, 0, 0, List.of(), List.of(), List.of(), zones, null, null);
 
         assertThat(CostText.lines(report, 9))
                 .map(line -> line.replaceAll(" +", " "))

@@ -19,6 +19,11 @@ public final class CostKeys {
     public static final String WRITTEN = PREFIX + "written.gb";
     public static final String READ = PREFIX + "read.gb";
     public static final String ZONES = PREFIX + "between.zones.gb";
+    public static final String EXPRESS_WRITES = PREFIX + "express.thousand.writes";
+    public static final String EXPRESS_READS = PREFIX + "express.thousand.reads";
+    public static final String EXPRESS_WRITTEN = PREFIX + "express.written.gb";
+    public static final String EXPRESS_READ = PREFIX + "express.read.gb";
+    public static final String EXPRESS_ZONES = PREFIX + "express.between.zones.gb";
 
     static ConfigDef addTo(ConfigDef definition) {
         return definition
@@ -68,7 +73,44 @@ public final class CostKeys {
                         atLeast(0),
                         LOW,
                         "The price of transferring one GB between availability zones, including the charges on both"
-                                + " sides.");
+                                + " sides.")
+                .define(
+                        EXPRESS_WRITES,
+                        DOUBLE,
+                        0.00113,
+                        atLeast(0),
+                        LOW,
+                        "The price of 1,000 write or list requests to a store of the express WAL. The"
+                                + " cost.price.express.* values also apply to an S3 directory bucket in wal.s3.uri, and default to the prices of S3 Express One Zone.")
+                .define(
+                        EXPRESS_READS,
+                        DOUBLE,
+                        0.00003,
+                        atLeast(0),
+                        LOW,
+                        "The price of 1,000 read requests to a store of the express WAL.")
+                .define(
+                        EXPRESS_WRITTEN,
+                        DOUBLE,
+                        0.0032,
+                        atLeast(0),
+                        LOW,
+                        "The price of transferring one GB to a store of the express WAL.")
+                .define(
+                        EXPRESS_READ,
+                        DOUBLE,
+                        0.0006,
+                        atLeast(0),
+                        LOW,
+                        "The price of transferring one GB from a store of the express WAL.")
+                .define(
+                        EXPRESS_ZONES,
+                        DOUBLE,
+                        0.0,
+                        atLeast(0),
+                        LOW,
+                        "The additional price of transferring one GB to a store of the express WAL in another"
+                                + " availability zone. The default assumes that this is free, which has not been verified on a bill.");
     }
 
     private CostKeys() {}

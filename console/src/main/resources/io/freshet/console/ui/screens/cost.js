@@ -63,6 +63,32 @@ function Zones({ zones, amount, period }) {
       ]} />`}`;
 }
 
+/** The measured use of the WALs' own stores. */
+function WalStores({ stores, amount }) {
+  return html`<h2>WAL stores</h2>
+    <p class="quiet">These amounts are included in the total.</p>
+    <${Rows} label="Cost of WAL stores" rows=${stores} columns=${[
+      { name: "Lane", cell: (row) => row.lane },
+      { name: "Monthly cost", isNumber: true, cell: (row) => amount(row.perMonth) },
+      { name: "Write requests", isNumber: true, cell: (row) => count(row.requests.writes) },
+      { name: "Read requests", isNumber: true, cell: (row) => count(row.requests.reads) },
+      { name: "Written", isNumber: true, cell: (row) => bytes(row.requests.writtenBytes) },
+      { name: "Read", isNumber: true, cell: (row) => bytes(row.requests.readBytes) },
+    ]} />`;
+}
+
+function Express({ express, amount, currency }) {
+  const perGb = (price) => `${price.toFixed(4)} ${currency}`;
+  const breakEven = express.breakEvenMibPerSecond ?? null;
+  return html`<h2>Express WAL</h2>
+    <p class="quiet">For each broker with a steady load on the express WAL, calculated from prices and settings.${express.assumesFreeTransfer && " This assumes free transfer to stores in other zones, which has not been verified on a bill."}</p>
+    <${Facts} facts=${[
+      ["Minimum cost", amount(express.floor), `per month at ${count(Math.round(express.slotsPerSecond))} slots per second, including ${amount(express.uploads)} for more frequent uploads`],
+      ["Additional cost per GiB", perGb(express.perGb), `Kafka's replication across zones costs ${perGb(express.replicationPerGb)}`],
+      ["Cheaper than Kafka's replication", breakEven === null ? "never" : `above ${breakEven.toFixed(1)} MiB/s`],
+    ]} />`;
+}
+
 export function Cost() {
   const from = useData("cost", 30);
   return html`<${Page} title="Cost" lead="Monthly cost of object storage and cross-zone traffic, projected from the measured period. Machines and disks are not included."><${Loaded} from=${from}>${(report) => {
@@ -80,6 +106,7 @@ export function Cost() {
       <h2>Potential savings</h2>
       <${Savings} report=${report} amount=${amount} />
       ${report.zones && html`<${Zones} zones=${report.zones} amount=${amount} period=${duration(report.measuredSeconds * 1000)} />`}
+      ${report.walStores?.length > 0 && html`<${WalStores} stores=${report.walStores} amount=${amount} />`}
       <h2>Topics</h2>
       ${report.topics.length === 0
         ? html`<${Empty} title="No topic costs yet">Produce to a topic and check again in an hour.<//>`
@@ -91,6 +118,7 @@ export function Cost() {
           <p><button type="button" onClick=${() =>
             download("cost.csv", csv(["topic", "total", "storage", "requests", "old reads", "between zones"], report.topics.map((row) => [row.topic, row.total, row.storage, row.requests, row.oldReads, row.betweenZones])))
           }>Download as CSV</button></p>`}
+      ${report.express && html`<${Express} express=${report.express} amount=${amount} currency=${report.currency} />`}
       <p class="quiet">Prices: ${report.pricesAsOf}. To use your own prices, set <code>cost.price.*</code>. See docs/guides/cost.md.</p>
       <details><summary>Command-line equivalent</summary><${Command} text=${`bin/freshet cost --http ${location.pathname === "/" ? location.host : "HOST:PORT"}`} /></details>
     `;

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param slotAgeMs the greatest age at which the lane writes a slot that is not full
  * @param topics those that have partitions here, or had traffic
  * @param zones null if the broker has no rack
+ * @param wals the lanes with stores of their own, whose requests and slots are not in the other fields; null from older brokers
  */
 public record BrokerUse(
         int brokerId,
@@ -31,7 +32,8 @@ public record BrokerUse(
         long fullSlots,
         int slotAgeMs,
         List<TopicUse> topics,
-        @Nullable ZoneUse zones) {
+        @Nullable ZoneUse zones,
+        @Nullable List<WalUse> wals) {
     /**
      * One topic's part.
      *

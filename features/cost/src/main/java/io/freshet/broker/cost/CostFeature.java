@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.cost;
 
+import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.KafkaSettings;
 import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.config.WalSettings;
 import io.freshet.broker.feature.Feature;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.http.HttpCall;
@@ -27,12 +30,19 @@ public final class CostFeature implements Feature {
 
     private final Peers peers;
     private final CostPrices prices;
+    private final ExpressEstimate express;
     private final UseMeter meter;
     private final ExecutorService thread = Threads.pool("freshet-cost", 1, MAX_QUEUED_QUESTIONS);
 
     private CostFeature(FeatureContext context) {
         this.peers = context.cluster().peers();
-        this.prices = CostPrices.of(context.config().kafka());
+        KafkaSettings kafka = context.config().kafka();
+        WalSettings wal = context.config().wal();
+        LaneMeter expressLane = LaneMeter.express(
+                wal.pacing(kafka, WalKeys.EXPRESS).batching(), wal.uris().express());
+        this.prices = CostPrices.of(kafka);
+        this.express = ExpressEstimate.of(
+                prices, expressLane.batching(), kafka.getLong(FreshetKeys.STORAGE_UPLOAD_INTERVAL_MS));
         this.meter = new UseMeter(
                 new UseMeter.Sources(
                         context.config().nodeId(),
@@ -40,8 +50,8 @@ public final class CostFeature implements Feature {
                         context.topics().traffic(),
                         context.topics().partitions()::open,
                         context.topics().configs(),
-                        context.config().kafka().getInt(WalKeys.WAL_S3_BATCH_BYTES),
-                        context.config().kafka().getInt(WalKeys.WAL_S3_BATCH_AGE_MAX_MS),
+                        LaneMeter.s3(wal.pacing(kafka, WalKeys.S3).batching(), wal.urisOf(WalKeys.S3), expressLane),
+                        expressLane,
                         context.services().clock()),
                 context.services().scheduler());
     }
@@ -61,7 +71,8 @@ public final class CostFeature implements Feature {
             CostReport report = Costs.of(
                     answers.byBroker().values(),
                     prices,
-                    List.copyOf(answers.silent().keySet()));
+                    List.copyOf(answers.silent().keySet()),
+                    express);
             return HttpRoutes.json(200, report.showing(call.viewer()::seesTopic));
         });
     }

@@ -14,6 +14,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * @param writtenGb a GB sent to the store
  * @param readGb a GB that the store sends
  * @param betweenZonesGb a GB from one availability zone to another, both ends
+ * @param express those of single-zone stores
  */
 public record CostPrices(
         String currency,
@@ -23,7 +24,8 @@ public record CostPrices(
         double thousandReads,
         double writtenGb,
         double readGb,
-        double betweenZonesGb) {
+        double betweenZonesGb,
+        StorePrices express) {
     /** Those that the configuration has. */
     public static CostPrices of(AbstractConfig config) {
         return new CostPrices(
@@ -34,6 +36,17 @@ public record CostPrices(
                 config.getDouble(CostKeys.READS),
                 config.getDouble(CostKeys.WRITTEN),
                 config.getDouble(CostKeys.READ),
-                config.getDouble(CostKeys.ZONES));
+                config.getDouble(CostKeys.ZONES),
+                new StorePrices(
+                        config.getDouble(CostKeys.EXPRESS_WRITES),
+                        config.getDouble(CostKeys.EXPRESS_READS),
+                        config.getDouble(CostKeys.EXPRESS_WRITTEN),
+                        config.getDouble(CostKeys.EXPRESS_READ),
+                        config.getDouble(CostKeys.EXPRESS_ZONES)));
+    }
+
+    /** The prices of the cluster's object store, which is regional. */
+    StorePrices regional() {
+        return new StorePrices(thousandWrites, thousandReads, writtenGb, readGb, 0);
     }
 }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param savings of the whole cluster, the greatest first
  * @param silentBrokers did not answer and are missing in all amounts
  * @param zones null if no broker has a rack
+ * @param walStores by lane; null from older brokers
+ * @param express from the settings of the broker that reports; null from older brokers
  */
 public record CostReport(
         String currency,
@@ -35,7 +37,9 @@ public record CostReport(
         List<TopicCost> topics,
         List<Saving> savings,
         List<Integer> silentBrokers,
-        @Nullable ZoneReport zones) {
+        @Nullable ZoneReport zones,
+        @Nullable List<WalStoreCost> walStores,
+        @Nullable ExpressEstimate express) {
     /** The same without the rows of other topics; the sums stay those of the cluster. */
     CostReport showing(Predicate<String> isShown) {
         List<TopicCost> shown =
@@ -53,7 +57,21 @@ public record CostReport(
                 shown,
                 savings,
                 silentBrokers,
-                zones);
+                zones,
+                walStores,
+                express);
+    }
+
+    /**
+     * The stores of one WAL lane, other than the cluster's object store.
+     *
+     * @param requests by all brokers in the measured period
+     * @param perMonth already included in the floor, the topics, upkeep and zone routing
+     */
+    public record WalStoreCost(String lane, StoreRequests requests, double perMonth) {
+        WalStoreCost plus(WalStoreCost other) {
+            return new WalStoreCost(lane, requests.plus(other.requests), perMonth + other.perMonth);
+        }
     }
 
     /**

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.cost;
 
+import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.cost.BrokerUse.TopicUse;
 import io.freshet.broker.cost.CostReport.Saving;
 import io.freshet.broker.cost.CostReport.TopicCost;
+import io.freshet.broker.cost.CostReport.WalStoreCost;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * the floor, which would make small topics look dear.
  */
 public final class Costs {
-    private static final double MONTH_MS = 730 * 3_600_000.0;
-    private static final double GB = 1L << 30;
+    static final double MONTH_MS = 730 * 3_600_000.0;
+    static final double GB = 1L << 30;
     private static final double HALF = 0.5;
     private static final double OLDER_SLOTS = 1.5;
     /** Less is not worth a line. */
@@ -32,10 +35,9 @@ public final class Costs {
     private long writes;
     private long reads;
     private long free;
-    private double floor;
     private double upkeep;
-    private double laterSlots;
-    private int slotAgeMs;
+    private final Map<String, Floor> floors = new TreeMap<>();
+    private final Map<String, WalStoreCost> walStores = new TreeMap<>();
 
     private Costs(CostPrices prices) {
         this.prices = prices;
@@ -54,13 +56,24 @@ public final class Costs {
         private long retentionMs = -1;
     }
 
+    /** The monthly cost of the slots that one lane writes because of their age. */
+    private record Floor(double perMonth, int slotAgeMs) {
+        Floor plus(Floor other) {
+            return new Floor(perMonth + other.perMonth, Math.max(slotAgeMs, other.slotAgeMs));
+        }
+    }
+
     /** @param silentBrokers those whose use is not known */
-    public static CostReport of(Collection<BrokerUse> brokers, CostPrices prices, List<Integer> silentBrokers) {
+    public static CostReport of(
+            Collection<BrokerUse> brokers,
+            CostPrices prices,
+            List<Integer> silentBrokers,
+            @Nullable ExpressEstimate express) {
         Costs costs = new Costs(prices);
         brokers.forEach(costs::add);
         long measuredMs =
                 brokers.stream().mapToLong(BrokerUse::measuredMs).min().orElse(0);
-        return costs.report(measuredMs / 1000, silentBrokers);
+        return costs.report(measuredMs / 1000, silentBrokers, express);
     }
 
     private void add(BrokerUse use) {
@@ -75,7 +88,6 @@ public final class Costs {
         if (zoneUse != null) {
             zones.add(zoneUse, perMonth);
         }
-        double ofAge = perMonth * agedSlots * prices.thousandWrites() / 1000;
         double writing = perMonth
                 * (topicWrites * prices.thousandWrites() / 1000 + use.writtenBytes() / GB * prices.writtenGb());
         double reading =
@@ -83,9 +95,7 @@ public final class Costs {
         writes += use.writes();
         reads += use.reads();
         free += use.free();
-        floor += ofAge;
-        laterSlots += ofAge * (1 - 1 / OLDER_SLOTS);
-        slotAgeMs = Math.max(slotAgeMs, agedSlots > 0 ? use.slotAgeMs() : 0);
+        addFloor(WalKeys.S3, perMonth * prices.regional().writes((double) agedSlots), use.slotAgeMs());
         upkeep += (bytesIn == 0 ? writing : 0) + (oldBytesOut == 0 ? reading : 0);
         for (TopicUse topic : use.topics()) {
             Sum sum = topics.computeIfAbsent(topic.topic(), name -> new Sum());
@@ -98,9 +108,49 @@ public final class Costs {
             sum.unknownZonesGb += perMonth * topic.unknownZoneBytes() / GB;
             sum.retentionMs = Math.max(sum.retentionMs, topic.retentionMs());
         }
+        if (use.wals() != null) {
+            use.wals().forEach(wal -> addWal(use, wal, perMonth));
+        }
     }
 
-    private CostReport report(long measuredSeconds, List<Integer> silentBrokers) {
+    private void addFloor(String lane, double perMonth, int slotAgeMs) {
+        if (perMonth > 0) {
+            floors.merge(lane, new Floor(perMonth, slotAgeMs), Floor::plus);
+        }
+    }
+
+    /** Writes beyond the floor belong to the lane's topics. Nearly all reads are those of the zone reader, if it is active. */
+    private void addWal(BrokerUse use, WalUse wal, double perMonth) {
+        StorePrices store = wal.isSingleZone() ? prices.express() : prices.regional();
+        StoreRequests requests = wal.requests();
+        long agedWrites = Math.min(wal.agedWrites(), requests.writes());
+        double ofAge = perMonth * store.writes((double) agedWrites);
+        double writing = perMonth
+                * (store.writes((double) (requests.writes() - agedWrites))
+                        + requests.writtenBytes() / GB * store.averageWrittenGb());
+        double reading =
+                perMonth * (store.reads((double) requests.reads()) + requests.readBytes() / GB * store.readGb());
+        walStores.merge(
+                wal.lane(), new WalStoreCost(wal.lane(), requests, ofAge + writing + reading), WalStoreCost::plus);
+        addFloor(wal.lane(), ofAge, wal.slotAgeMs());
+        Set<String> names = Set.copyOf(wal.topics());
+        List<TopicUse> writers = use.topics().stream()
+                .filter(topic -> topic.bytesIn() > 0 && names.contains(topic.topic()))
+                .toList();
+        long bytesIn = writers.stream().mapToLong(TopicUse::bytesIn).sum();
+        for (TopicUse topic : writers) {
+            topics.computeIfAbsent(topic.topic(), name -> new Sum()).requests += writing * topic.bytesIn() / bytesIn;
+        }
+        upkeep += writers.isEmpty() ? writing : 0;
+        if (use.zones() != null && use.zones().proxiedOut() > 0) {
+            zones.addWalReads(reading);
+        } else {
+            upkeep += reading;
+        }
+    }
+
+    private CostReport report(long measuredSeconds, List<Integer> silentBrokers, @Nullable ExpressEstimate express) {
+        double floor = floors.values().stream().mapToDouble(Floor::perMonth).sum();
         List<TopicCost> all = new ArrayList<>();
         topics.forEach((name, sum) -> all.add(cost(name, sum)));
         all.sort(Comparator.comparingDouble(TopicCost::total).reversed().thenComparing(TopicCost::topic));
@@ -123,7 +173,9 @@ public final class Costs {
                 all,
                 clusterSavings(zoneReport),
                 List.copyOf(silentBrokers),
-                zoneReport);
+                zoneReport,
+                List.copyOf(walStores.values()),
+                express);
     }
 
     private TopicCost cost(String name, Sum sum) {
@@ -157,16 +209,20 @@ public final class Costs {
 
     private List<Saving> clusterSavings(@Nullable ZoneReport zoneReport) {
         List<Saving> savings = new ArrayList<>();
-        int laterMs = (int) (slotAgeMs * OLDER_SLOTS);
-        add(
-                savings,
-                laterSlots,
-                String.format(
-                        Locale.ROOT,
-                        "wal.s3.batch.age.max.ms=%d and wal.s3.puts.per.second=%.1f",
-                        laterMs,
-                        laterMs == 0 ? 0 : 1000.0 / laterMs),
-                "Produce latency on the S3 WAL increases by up to " + (laterMs - slotAgeMs) + " ms");
+        floors.forEach((lane, floor) -> {
+            int laterMs = (int) Math.ceil(floor.slotAgeMs * OLDER_SLOTS);
+            add(
+                    savings,
+                    floor.perMonth * (1 - 1 / OLDER_SLOTS),
+                    String.format(
+                            Locale.ROOT,
+                            "wal.%1$s.batch.age.max.ms=%2$d and wal.%1$s.puts.per.second=%3$.1f",
+                            lane,
+                            laterMs,
+                            1000.0 / laterMs),
+                    "Produce latency on the " + (lane.equals(WalKeys.S3) ? "S3" : lane) + " WAL increases by up to "
+                            + (laterMs - floor.slotAgeMs) + " ms");
+        });
         if (zoneReport != null && !zoneReport.isRouting()) {
             add(
                     savings,

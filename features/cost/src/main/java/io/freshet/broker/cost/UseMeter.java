@@ -9,7 +9,6 @@ import io.freshet.broker.traffic.TrafficByTopic;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.StreamSegment;
-import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,11 +16,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
@@ -32,8 +31,6 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 public final class UseMeter implements AutoCloseable {
     private static final long BASE_MS = TimeUnit.HOURS.toMillis(12);
     private static final int SAMPLED_TOPICS = 20;
-    private static final Set<String> READS = Set.of("read", "stat", "settle");
-    private static final Set<String> FREE = Set.of("delete", "abort");
 
     private final Sources sources;
     private final Scheduler.Cancellable rotation;
@@ -46,37 +43,27 @@ public final class UseMeter implements AutoCloseable {
      * Where the numbers come from.
      *
      * @param configs a topic's configuration by its name
-     * @param slotBytes size at which the s3 WAL lane closes a slot
-     * @param slotAgeMs greatest age at which it does
      */
-    public record Sources(
+    record Sources(
             int brokerId,
             MeterRegistry meters,
             TrafficByTopic traffic,
             Supplier<? extends Collection<Partition>> partitions,
             Function<String, LogConfig> configs,
-            int slotBytes,
-            int slotAgeMs,
+            LaneMeter s3,
+            LaneMeter express,
             Clock clock) {}
 
-    private record Base(long atNs, Requests requests, Map<Uuid, Totals> topics, ZoneUse zones) {}
-
-    private record Requests(
-            long writes, long reads, long free, long writtenBytes, long readBytes, long slots, long slotBytes) {
-        Requests minus(Requests other) {
-            return new Requests(
-                    writes - other.writes,
-                    reads - other.reads,
-                    free - other.free,
-                    writtenBytes - other.writtenBytes,
-                    readBytes - other.readBytes,
-                    slots - other.slots,
-                    slotBytes - other.slotBytes);
-        }
-    }
+    private record Base(
+            long atNs,
+            StoreRequests requests,
+            LaneMeter.Counts s3,
+            LaneMeter.Counts express,
+            Map<Uuid, Totals> topics,
+            ZoneUse zones) {}
 
     /** Begins to measure. */
-    public UseMeter(Sources sources, Scheduler scheduler) {
+    UseMeter(Sources sources, Scheduler scheduler) {
         this.sources = sources;
         this.base = now();
         this.next = base;
@@ -91,7 +78,13 @@ public final class UseMeter implements AutoCloseable {
     private Base now() {
         Map<Uuid, Totals> topics = new HashMap<>();
         sources.traffic.all().forEach(topic -> topics.put(topic.topicId(), topic.totals()));
-        return new Base(sources.clock.nanoTime(), requests(), topics, zones());
+        return new Base(
+                sources.clock.nanoTime(),
+                StoreRequests.ofObjectStore(sources.meters),
+                sources.s3.read(sources.meters),
+                sources.express.read(sources.meters),
+                topics,
+                zones());
     }
 
     private ZoneUse zones() {
@@ -100,66 +93,42 @@ public final class UseMeter implements AutoCloseable {
                 sources.traffic.clientsWithoutZone().largest(ZoneCosts.MAX_CLIENTS, sources.clock.nanoTime()));
     }
 
-    private Requests requests() {
-        long writes = 0;
-        long reads = 0;
-        long free = 0;
-        for (Counter counter :
-                sources.meters.find("freshet.objectstore.requests").counters()) {
-            String operation = String.valueOf(counter.getId().getTag("op"));
-            if (READS.contains(operation)) {
-                reads += (long) counter.count();
-            } else if (FREE.contains(operation)) {
-                free += (long) counter.count();
-            } else {
-                writes += (long) counter.count();
-            }
-        }
-        long writtenBytes = 0;
-        long readBytes = 0;
-        for (Counter counter : sources.meters.find("freshet.objectstore.bytes").counters()) {
-            if (READS.contains(String.valueOf(counter.getId().getTag("op")))) {
-                readBytes += (long) counter.count();
-            } else {
-                writtenBytes += (long) counter.count();
-            }
-        }
-        return new Requests(
-                writes,
-                reads,
-                free,
-                writtenBytes,
-                readBytes,
-                count("freshet.wal.s3.puts"),
-                count("freshet.wal.s3.bytes"));
-    }
-
-    private long count(String name) {
-        return (long) sources.meters.find(name).counters().stream()
-                .mapToDouble(Counter::count)
-                .sum();
-    }
-
     /** The use so far. */
     public BrokerUse read() {
         Base since;
         synchronized (this) {
             since = base;
         }
-        Requests requests = requests().minus(since.requests);
+        StoreRequests requests = StoreRequests.ofObjectStore(sources.meters).minus(since.requests);
+        LaneMeter.Counts s3 = sources.s3.read(sources.meters).minus(since.s3);
+        LaneMeter.Counts express = sources.express.read(sources.meters).minus(since.express);
+        boolean isS3InObjectStore = sources.s3.storeCount() == 0;
         return new BrokerUse(
                 sources.brokerId,
                 TimeUnit.NANOSECONDS.toMillis(sources.clock.nanoTime() - since.atNs),
-                requests.writes,
-                requests.reads,
-                requests.free,
-                requests.writtenBytes,
-                requests.readBytes,
-                requests.slots,
-                Math.min(requests.slots, (requests.slotBytes + sources.slotBytes - 1) / sources.slotBytes),
-                sources.slotAgeMs,
+                requests.writes(),
+                requests.reads(),
+                requests.free(),
+                requests.writtenBytes(),
+                requests.readBytes(),
+                isS3InObjectStore ? s3.puts() : 0,
+                isS3InObjectStore ? sources.s3.fullPuts(s3) : 0,
+                sources.s3.batching().maxAgeMs(),
                 topics(since),
-                sources.traffic.hasRack() ? zones().minus(since.zones) : null);
+                sources.traffic.hasRack() ? zones().minus(since.zones) : null,
+                Stream.of(walUse(sources.s3, s3), walUse(sources.express, express))
+                        .filter(wal -> !wal.requests().equals(StoreRequests.NONE))
+                        .toList());
+    }
+
+    private WalUse walUse(LaneMeter lane, LaneMeter.Counts counts) {
+        return lane.use(
+                counts,
+                sources.partitions.get().stream()
+                        .filter(partition -> partition.stream().lane().equals(lane.lane()))
+                        .map(partition -> partition.id().topic())
+                        .distinct()
+                        .toList());
     }
 
     private List<TopicUse> topics(Base since) {

@@ -49,6 +49,11 @@ final class ZoneCosts {
                 / GB;
     }
 
+    /** Adds the monthly cost of the slots that a zone reader reads from WAL stores. */
+    void addWalReads(double amount) {
+        requests += amount;
+    }
+
     private Traffic priced(long bytes, double perMonth) {
         return new Traffic(bytes, perMonth * bytes / GB * prices.betweenZonesGb());
     }

@@ -48,7 +48,7 @@ public record ZoneUse(
                 sum(meters, "freshet.zone.proxied.bytes", "kind", "produce"),
                 sum(meters, "freshet.zone.proxied.bytes", "kind", "fetch"),
                 sum(meters, "freshet.zone.store.writes"),
-                sum(meters, "freshet.zone.store.reads"),
+                sum(meters, "freshet.zone.store.reads") - sum(meters, "freshet.zone.store.reads", "kind", "wal"),
                 clientsWithoutZone);
     }
 

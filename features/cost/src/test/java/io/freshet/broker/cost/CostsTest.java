@@ -19,7 +19,8 @@ class CostsTest {
     private static final long HOUR_MS = 3_600_000;
     private static final int HOURS = 730;
     private static final Offset<Double> CENT = within(0.01);
-    private static final CostPrices PRICES = new CostPrices("USD", "a test", 0.023, 0.005, 0.0004, 0, 0, 0.02);
+    private static final CostPrices PRICES =
+            new CostPrices("USD", "a test", 0.023, 0.005, 0.0004, 0, 0, 0.02, ExpressCostsTest.EXPRESS);
 
     private static TopicUse topic(String name, long keptGb, long bytesIn) {
         return new TopicUse(name, keptGb * GB, 0, -1, bytesIn, 0, 0, 0, 0, 0, 1);
@@ -31,9 +32,9 @@ class CostsTest {
         long bytesAnHour = 10_000_000L * 3600;
         long puts = bytesAnHour * 465 / GB;
         TopicUse steady = new TopicUse("orders", 7 * 24 * bytesAnHour, 0, -1, bytesAnHour, 0, 0, 0, 0, 0, 1);
-        BrokerUse use = new BrokerUse(1, HOUR_MS, puts, 0, 0, 0, 0, 0, 0, 250, List.of(steady), null);
+        BrokerUse use = new BrokerUse(1, HOUR_MS, puts, 0, 0, 0, 0, 0, 0, 250, List.of(steady), null, null);
 
-        CostReport report = Costs.of(List.of(use), PRICES, List.of());
+        CostReport report = Costs.of(List.of(use), PRICES, List.of(), null);
 
         TopicCost orders = report.topics().get(0);
         assertThat(orders.storage()).isCloseTo(129.55, CENT);
@@ -57,9 +58,10 @@ class CostsTest {
                 0,
                 250,
                 List.of(topic("small", 0, 100), topic("large", 0, 900)),
+                null,
                 null);
 
-        CostReport report = Costs.of(List.of(use), PRICES, List.of(3));
+        CostReport report = Costs.of(List.of(use), PRICES, List.of(3), null);
 
         assertThat(report.floor()).isCloseTo(slots * HOURS * 0.005 / 1000, CENT);
         assertThat(report.topics()).extracting(TopicCost::topic).containsExactly("large", "small");
@@ -76,11 +78,12 @@ class CostsTest {
     void aTopicOnManyBrokersIsOneLineWithWhatWouldSaveMost() {
         long weekMs = 7 * 24 * HOUR_MS;
         TopicUse here = new TopicUse("logs", 100 * GB, 40 * GB, weekMs, 10, 10 * GB, 5, GB / 2, GB / 2, 3 * GB, 0.25);
-        BrokerUse first = new BrokerUse(1, HOUR_MS, 0, 1_000_000, 7, 0, 0, 0, 0, 250, List.of(here), null);
-        BrokerUse second = new BrokerUse(2, 2 * HOUR_MS, 0, 0, 0, 0, 0, 0, 0, 250, List.of(here), null);
+        BrokerUse first = new BrokerUse(1, HOUR_MS, 0, 1_000_000, 7, 0, 0, 0, 0, 250, List.of(here), null, null);
+        BrokerUse second = new BrokerUse(2, 2 * HOUR_MS, 0, 0, 0, 0, 0, 0, 0, 250, List.of(here), null, null);
 
-        TopicCost logs =
-                Costs.of(List.of(first, second), PRICES, List.of()).topics().get(0);
+        TopicCost logs = Costs.of(List.of(first, second), PRICES, List.of(), null)
+                .topics()
+                .get(0);
 
         assertThat(logs.storage()).isCloseTo(4.6, CENT);
         assertThat(logs.oldReads()).isCloseTo(HOURS * 0.4, CENT);
@@ -108,9 +111,9 @@ class CostsTest {
         meters.counter("freshet.zone.store.reads", "kind", "tail").increment(50_000);
         ZoneUse zones = ZoneUse.of(meters, List.of(new Client("old", "app", "10.0.0.1", 100)))
                 .minus(earlier);
-        BrokerUse use = new BrokerUse(1, HOUR_MS, 10_000, 50_000, 0, 0, 0, 0, 0, 250, List.of(), zones);
+        BrokerUse use = new BrokerUse(1, HOUR_MS, 10_000, 50_000, 0, 0, 0, 0, 0, 250, List.of(), zones, null);
 
-        CostReport report = Costs.of(List.of(use, use), PRICES, List.of());
+        CostReport report = Costs.of(List.of(use, use), PRICES, List.of(), null);
 
         ZoneReport found = Objects.requireNonNull(report.zones());
         double requests = 2 * HOURS * (10 * 0.005 + 50 * 0.0004);
@@ -122,9 +125,10 @@ class CostsTest {
         assertThat(report.upkeep()).isZero();
         assertThat(report.savings()).isEmpty();
 
-        CostPrices behindNat = new CostPrices("USD", "a test", 0.023, 0.005, 0.0004, 0.045, 0.045, 0.02);
-        assertThat(Objects.requireNonNull(
-                                Costs.of(List.of(use), behindNat, List.of()).zones())
+        CostPrices behindNat =
+                new CostPrices("USD", "a test", 0.023, 0.005, 0.0004, 0.045, 0.045, 0.02, ExpressCostsTest.EXPRESS);
+        assertThat(Objects.requireNonNull(Costs.of(List.of(use), behindNat, List.of(), null)
+                                .zones())
                         .saved())
                 .isNegative();
     }
@@ -134,10 +138,10 @@ class CostsTest {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         cross(meters, "produce", "b", "a", GB);
         TopicUse orders = new TopicUse("orders", 0, 0, -1, GB, 0, 0, 0, GB, 0, 1);
-        BrokerUse use =
-                new BrokerUse(1, HOUR_MS, 0, 0, 0, 0, 0, 0, 0, 250, List.of(orders), ZoneUse.of(meters, List.of()));
+        BrokerUse use = new BrokerUse(
+                1, HOUR_MS, 0, 0, 0, 0, 0, 0, 0, 250, List.of(orders), ZoneUse.of(meters, List.of()), null);
 
-        CostReport report = Costs.of(List.of(use), PRICES, List.of());
+        CostReport report = Costs.of(List.of(use), PRICES, List.of(), null);
 
         assertThat(report.total()).isCloseTo(HOURS * 0.02, CENT);
         assertThat(report.topics().get(0).betweenZones()).isCloseTo(report.total(), CENT);
@@ -151,7 +155,7 @@ class CostsTest {
 
     @Test
     void aBrokerThatHasJustStartedCostsNothingYet() {
-        BrokerUse use = new BrokerUse(1, 0, 5, 5, 5, 5, 5, 0, 0, 250, List.of(), null);
-        assertThat(Costs.of(List.of(use), PRICES, List.of()).total()).isZero();
+        BrokerUse use = new BrokerUse(1, 0, 5, 5, 5, 5, 5, 0, 0, 250, List.of(), null, null);
+        assertThat(Costs.of(List.of(use), PRICES, List.of(), null).total()).isZero();
     }
 }
