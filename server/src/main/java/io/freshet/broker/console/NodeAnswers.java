@@ -13,6 +13,7 @@ import io.freshet.common.stream.StreamSegment;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.ConnectedClient;
 import io.freshet.storage.CachedRange;
+import io.freshet.wal.s3.StoreStatus;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -73,6 +74,7 @@ public final class NodeAnswers implements AutoCloseable {
             Supplier<CompletableFuture<List<GroupLag>>> groups,
             Supplier<List<ConnectedClient>> clients,
             Supplier<List<String>> complaints,
+            Supplier<List<StoreStatus>> expressStores,
             Function<String, Payloads> payloads,
             BooleanSupplier isLeased,
             MeterRegistry meters,
@@ -136,7 +138,7 @@ public final class NodeAnswers implements AutoCloseable {
                 sources.complaints.get(),
                 history.hour(),
                 history.day(),
-                new StoreUse(sources.meters).read());
+                new StoreUse(sources.meters, sources.expressStores.get()).read());
     }
 
     private NodeFacts.Topics topics() {

@@ -28,6 +28,7 @@ final class NodeFacts {
      * @param cacheHits blocks that were read from memory
      * @param diskHits blocks that were read from the disk cache
      * @param cacheLoads requests for blocks that neither had
+     * @param expressStores empty if it runs no express WAL
      */
     record Store(
             List<Requests> requests,
@@ -40,7 +41,16 @@ final class NodeFacts {
             long cacheBytes,
             long tailBytes,
             long tailLimitBytes,
-            long orphansDeleted) {}
+            long orphansDeleted,
+            List<WalStore> expressStores) {}
+
+    /**
+     * One store of the broker's express WAL.
+     *
+     * @param problem why it receives no copies; null if it does
+     * @param meanPutMs the mean latency of its PUT requests for slots
+     */
+    record WalStore(String name, @Nullable String problem, long requests, double meanPutMs) {}
 
     /** Requests to the object store of one operation. */
     record Requests(String operation, long count, long failed, long bytes, double meanMs) {}

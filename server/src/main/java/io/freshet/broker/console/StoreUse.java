@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.console;
 
+import io.freshet.objectstore.ObjectStores;
+import io.freshet.wal.s3.StoreStatus;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -13,7 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** Reads from a broker's meters how it uses storage. */
-record StoreUse(MeterRegistry meters) {
+record StoreUse(MeterRegistry meters, List<StoreStatus> expressStores) {
     NodeFacts.Store read() {
         return new NodeFacts.Store(
                 requests(),
@@ -26,7 +28,20 @@ record StoreUse(MeterRegistry meters) {
                 (long) gauge("freshet.blockcache.bytes"),
                 (long) gauge("freshet.storage.tail.bytes"),
                 (long) gauge("freshet.storage.tail.limit.bytes"),
-                count("freshet.storage.orphans.deleted"));
+                count("freshet.storage.orphans.deleted"),
+                expressStores.stream().map(this::walStore).toList());
+    }
+
+    private NodeFacts.WalStore walStore(StoreStatus status) {
+        String name = ObjectStores.address(status.uri()).name();
+        Timer puts = meters.find("freshet.wal.store.latency")
+                .tags("store", name, "op", "create")
+                .timer();
+        return new NodeFacts.WalStore(
+                name,
+                status.problem(),
+                count("freshet.wal.store.requests", Tag.of("store", name)),
+                puts == null ? 0 : puts.mean(TimeUnit.MILLISECONDS));
     }
 
     private List<NodeFacts.Requests> requests() {

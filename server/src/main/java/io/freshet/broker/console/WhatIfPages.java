@@ -33,6 +33,7 @@ record WhatIfPages(ClusterView view, QuorumFacts quorum, int nodeId, long sessio
      * @param voters of the metadata quorum
      * @param votersLeft those that would be left; one that is silent now counts no more
      * @param keepsQuorum whether these are enough; without a quorum nothing moves
+     * @param hasExpress whether one of the brokers has an express WAL, whose takeover depends on its stores
      */
     record Forecast(
             Set<Integer> lost,
@@ -44,7 +45,8 @@ record WhatIfPages(ClusterView view, QuorumFacts quorum, int nodeId, long sessio
             long sessionMs,
             int voters,
             int votersLeft,
-            boolean keepsQuorum) {}
+            boolean keepsQuorum,
+            boolean hasExpress) {}
 
     /** Counts are whole; topics that the viewer may not see are not named. */
     CompletableFuture<Forecast> forecast(Map<String, String> parameters, Viewer viewer) {
@@ -78,7 +80,9 @@ record WhatIfPages(ClusterView view, QuorumFacts quorum, int nodeId, long sessio
                     sessionMs,
                     voters.size(),
                     left,
-                    left > voters.size() / 2);
+                    left > voters.size() / 2,
+                    view.metadata().manifests().wals().stream()
+                            .anyMatch(wal -> wal.isExpress() && !wal.isSealed() && lost.contains(wal.brokerId())));
         });
     }
 

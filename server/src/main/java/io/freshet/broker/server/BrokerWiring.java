@@ -161,6 +161,7 @@ final class BrokerWiring {
                         context,
                         quorum.wiring,
                         () -> consoleProblems(peers, wal),
+                        wal::expressStores,
                         network::clients,
                         bootstrap,
                         registration.membership.lease(),

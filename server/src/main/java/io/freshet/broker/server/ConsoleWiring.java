@@ -21,6 +21,7 @@ import io.freshet.common.table.RecordTexts;
 import io.freshet.common.table.SchemaSource;
 import io.freshet.common.table.TableEngines;
 import io.freshet.protocol.ConnectedClient;
+import io.freshet.wal.s3.StoreStatus;
 import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +43,7 @@ record ConsoleWiring(
         FeatureContext context,
         MetadataWiring quorum,
         Supplier<List<String>> problems,
+        Supplier<List<StoreStatus>> expressStores,
         Supplier<List<ConnectedClient>> clients,
         String bootstrap,
         Lease lease,
@@ -114,6 +116,7 @@ record ConsoleWiring(
                         topics.lags()::ask,
                         clients,
                         problems,
+                        expressStores,
                         this::payloads,
                         lease::isHeld,
                         context.services().meters(),

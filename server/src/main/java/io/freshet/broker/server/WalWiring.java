@@ -21,6 +21,7 @@ import io.freshet.wal.block.BlockWalConfig;
 import io.freshet.wal.s3.S3Wal;
 import io.freshet.wal.s3.S3WalConfig;
 import io.freshet.wal.s3.S3WalServices;
+import io.freshet.wal.s3.StoreStatus;
 import io.freshet.wal.s3.WalRegistry;
 import io.freshet.wal.s3.WalStores;
 import java.time.Duration;
@@ -77,6 +78,12 @@ final class WalWiring {
     @Nullable
     S3Wal expressWal() {
         return slotWals.get(WalKeys.EXPRESS);
+    }
+
+    /** The stores of the express WAL; empty if there is none. */
+    List<StoreStatus> expressStores() {
+        S3Wal express = expressWal();
+        return express == null ? List.of() : express.stores();
     }
 
     /** Fails before the registration if the configuration uses WAL stores, and the cluster does not support them yet. */

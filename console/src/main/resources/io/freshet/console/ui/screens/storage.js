@@ -33,6 +33,44 @@ function lane(row) {
   return html`<meter min="0" max="1" high="0.8" value=${row.used} aria-label=${`WAL ${row.name}`}></meter> ${percent(row.used)} used`;
 }
 
+const EXPRESS_STORES = [
+  { name: "Express WAL store", cell: (row) => row.name },
+  { name: "State", cell: (row) => (row.problem ? html`<${State} kind="bad">unavailable<//> ${row.problem}` : html`<${State} kind="good">available<//>`) },
+  { name: "Requests", isNumber: true, cell: (row) => count(row.requests) },
+  { name: "Mean PUT latency", isNumber: true, cell: (row) => duration(row.meanPutMs) },
+];
+
+function ExpressStores({ id, stores }) {
+  const available = stores.filter((row) => !row.problem).length;
+  return html`
+    ${available < 2 && html`<p class="notice bad">The express WAL cannot acknowledge writes until two of its stores are available. See docs/operations/express-wal.md.</p>`}
+    ${available === 2 && html`<p class="notice note">The express WAL has no spare store. Writes stop if another store fails.</p>`}
+    <${Rows} columns=${EXPRESS_STORES} rows=${stores} label=${`Express WAL stores of broker ${id}`} />`;
+}
+
+function walState(row) {
+  if (row.sealedEndSlot >= 0) return row.startSlot >= row.sealedEndSlot ? "sealed and uploaded" : `sealed, ${plural(row.sealedEndSlot - row.startSlot, "slot")} to upload`;
+  return row.ownerAlive ? html`<${State} kind="good">open<//>` : html`<${State} kind="note">waiting for takeover<//>`;
+}
+
+const WALS = [
+  { name: "Broker", cell: (row) => row.brokerId },
+  { name: "Broker epoch", isNumber: true, cell: (row) => row.registration },
+  { name: "Lane", cell: (row) => row.lane },
+  { name: "State", cell: walState },
+  { name: "Stores", cell: (row) => row.stores.map((store) => store.uri).join(", ") || "The object store" },
+];
+
+/** The S3 and express WALs that the quorum lists. */
+function Wals() {
+  const from = useData("storage/wals", 5);
+  return html`<${Loaded} from=${from}>${(page) => page.wals.length > 0 && html`
+    <h2>S3 and express WALs</h2>
+    <${Rows} columns=${WALS} rows=${page.wals} label="WALs" />
+    ${page.hasMore && html`<p class="quiet">Showing the first ${plural(page.wals.length, "WAL")}.</p>`}
+  `}<//>`;
+}
+
 function Broker({ id, store }) {
   const looked = store.cacheHits + store.diskHits + store.cacheLoads;
   return html`<section>
@@ -43,6 +81,7 @@ function Broker({ id, store }) {
       ["Uploaded", bytes(store.uploadedBytes), store.uploadedObjects > 0 ? `${plural(store.uploadedObjects, "object")}, average size ${bytes(store.uploadedBytes / store.uploadedObjects)}` : "nothing yet"],
       ["Cache hit rate for historical reads", looked > 0 ? percent((store.cacheHits + store.diskHits) / looked) : "–", `${bytes(store.cacheBytes)} in memory`],
     ]} />
+    ${store.expressStores?.length > 0 && html`<${ExpressStores} id=${id} stores=${store.expressStores} />`}
     <${Rows} columns=${REQUESTS} rows=${store.requests} label=${`Object store requests from broker ${id}`} />
   </section>`;
 }
@@ -53,6 +92,7 @@ export function Storage() {
     <${Silent} silent=${storage.silent} />
     <${Facts} facts=${[["In object storage", bytes(storage.bytes - storage.walBytes)], ["In the WAL only", bytes(storage.walBytes), "until the next upload"]]} />
     ${Object.entries(storage.brokers).map(([id, store]) => html`<${Broker} id=${id} store=${store} />`)}
+    <${Wals} />
     <h2>Verify stored data</h2>
     <${Command} text=${`bin/freshet storage fsck --http ${location.pathname === "/" ? location.host : "HOST:PORT"}`} />
   `}<//><//>`;

@@ -62,6 +62,7 @@ const inWords = (sizes) => places(sizes).map(([kind, amount]) => `${bytes(amount
 const PARTITIONS = [
   { name: "Partition", cell: (row) => row.partition },
   { name: "Leader", cell: (row) => row.leader },
+  { name: "WAL lane", cell: (row) => row.lane },
   { name: "Log start offset", isNumber: true, cell: (row) => count(row.startOffset) },
   { name: "Uploaded up to", isNumber: true, cell: (row) => count(row.committedEndOffset) },
   { name: "Log end offset", isNumber: true, cell: (row) => count(row.endOffset) },
