@@ -1,5 +1,6 @@
 locals {
-  storage_uri = "s3://${aws_s3_bucket.this.bucket}?region=${data.aws_region.current.region}"
+  storage_uri  = "s3://${aws_s3_bucket.this.bucket}?region=${data.aws_region.current.region}"
+  express_uris = [for bucket in aws_s3_directory_bucket.express : "s3://${bucket.bucket}?region=${data.aws_region.current.region}"]
 }
 
 output "storage_uri" {
@@ -7,10 +8,16 @@ output "storage_uri" {
   value       = local.storage_uri
 }
 
+output "express_uris" {
+  description = "The value of wal.express.uris, or an empty string unless express_zone_ids is set."
+  value       = join(",", local.express_uris)
+}
+
 output "helm_values" {
   description = "A values file for the Helm chart."
   value = yamlencode({
     storage = { uri = local.storage_uri }
+    wal     = { express = { uris = local.express_uris } }
     serviceAccount = {
       name        = try(var.pod_identity.service_account, var.irsa.service_account, "")
       annotations = { for role in aws_iam_role.this : "eks.amazonaws.com/role-arn" => role.arn if var.irsa != null }

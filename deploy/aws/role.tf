@@ -15,6 +15,12 @@ locals {
           Resource = [local.bucket_arn]
         },
       ],
+      [for bucket in aws_s3_directory_bucket.express : {
+        # A session covers all requests to the objects of a directory bucket.
+        Effect   = "Allow"
+        Action   = ["s3express:CreateSession"]
+        Resource = [bucket.arn]
+      }],
       [for key in compact([var.kms_key_arn]) : {
         Effect   = "Allow"
         Action   = ["kms:GenerateDataKey", "kms:Decrypt"]

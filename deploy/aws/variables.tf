@@ -31,6 +31,23 @@ variable "kms_key_arn" {
   }
 }
 
+variable "express_zone_ids" {
+  description = "The IDs of three availability zones, such as use1-az4. Creates an S3 Express One Zone bucket in each, for the express WAL."
+  type        = list(string)
+  default     = []
+  nullable    = false
+
+  validation {
+    condition     = length(var.express_zone_ids) == 0 || (length(var.express_zone_ids) == 3 && length(distinct(var.express_zone_ids)) == 3)
+    error_message = "The express WAL needs exactly three different zones."
+  }
+
+  validation {
+    condition     = alltrue([for id in var.express_zone_ids : can(regex("^[a-z0-9]+-az[0-9]+$", id))])
+    error_message = "Use zone IDs such as use1-az4, not zone names such as us-east-1a."
+  }
+}
+
 variable "force_destroy" {
   description = "Whether destroying the module deletes a bucket that is not empty, and thereby all records."
   type        = bool

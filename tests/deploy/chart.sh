@@ -22,6 +22,12 @@ render "${least[@]}"
 has "localhost/freshet:$(sed -n '/<version>/{s|.*<version>\(.*\)</version>.*|\1|p;q;}' "$root/pom.xml")\""
 count 2 '^  replicas:'
 count 1 'volumeClaimTemplates:'
+has 'wal.lanes=s3\n'
+count 0 'wal.express.uris\|wal.s3.uri'
+
+express=("${least[@]}" --set 'wal.express.uris={s3://a,s3://b,s3://c?region=r}')
+render "${express[@]}" --set wal.lane=express --set wal.s3.uri=s3://wal
+has 'wal.express.uris=s3://a,s3://b,s3://c?region=r\nwal.lane=express\nwal.lanes=s3,express\nwal.s3.uri=s3://wal\n'
 
 render "${all[@]}"
 count 1 '^  replicas:'
@@ -40,6 +46,10 @@ count 2 'averageValue: "700m"'
 rejects 'storage.uri is required'
 rejects replica "${least[@]}" --set brokers.replica=3
 rejects 'The chart manages listeners' "${least[@]}" --set config.listeners=A://:1
+rejects 'The chart manages wal.express.uris' "${least[@]}" --set 'config.wal\.express\.uris=s3://a'
+rejects 'exactly three stores' "${least[@]}" --set 'wal.express.uris={s3://a,s3://b}'
+rejects 'requires wal.express.uris' "${least[@]}" --set wal.lane=express
+rejects 'must all be different' "${express[@]}" --set wal.s3.uri=s3://a
 rejects 'would not be authenticated' "${all[@]}" --set sasl.existingSecret=
 rejects 'would not be encrypted' "${all[@]}" --set tls.existingSecret=
 rejects 'name of a Service' "${least[@]}" --set-string fullnameOverride=on

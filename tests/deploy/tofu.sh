@@ -49,6 +49,7 @@ expect "the role trusts one service account" '["system:serviceaccount:streams:fr
   '[.[].assume_role_policy | fromjson | .Statement[].Condition.StringEquals // {}] | add
     | [.["issuer.example/id/1:sub"], .["aws:RequestTag/kubernetes-service-account"]]')"
 expect "the endpoint is a gateway" '["Gateway","com.amazonaws.us-east-1.s3"]' "$(planned aws_vpc_endpoint 'map(.vpc_endpoint_type, .service_name)')"
+expect "the express WAL has three buckets" "$(printf 's3://express--use1-az%s--x-s3?region=us-east-1\n' 4 5 6 | paste -sd,)" "$(output express_uris)"
 
 await SeaweedFS admin "http://$NODE_IP:8334/"
 # SeaweedFS has no public access block. The policy that requires TLS would lock out this test, whose servers use HTTP.

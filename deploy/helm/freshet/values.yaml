@@ -6,6 +6,17 @@ storage:
   # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Leave it empty to use the ServiceAccount's cloud role.
   existingSecret: ""
 
+# The stores of the WALs use the same credentials as storage.uri.
+wal:
+  # s3 or express: the lane of topics that do not set wal.lane.
+  lane: s3
+  s3:
+    # A separate store for the S3 WAL. The default is storage.uri.
+    uri: ""
+  express:
+    # Three single-zone stores, which enable the express lane. For example, s3://wal--euc1-az1--x-s3?region=eu-central-1
+    uris: []
+
 image:
   repository: localhost/freshet
   # The default is the chart's appVersion. A digest takes precedence over the tag.

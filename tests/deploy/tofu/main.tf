@@ -1,4 +1,4 @@
-# Uses the module three times, because neither S3 server of the box implements all that it needs.
+# Uses the module several times, because neither S3 server of the box implements all that it needs.
 terraform {
   required_providers {
     aws = { source = "hashicorp/aws" }
@@ -61,5 +61,12 @@ module "everything" {
   }
 }
 
+module "express" {
+  source           = "./aws"
+  bucket           = "express"
+  express_zone_ids = ["use1-az4", "use1-az5", "use1-az6"]
+}
+
+output "express_uris" { value = module.express.express_uris }
 output "policy" { value = module.records.policy }
 output "storage_uri" { value = module.records.storage_uri }

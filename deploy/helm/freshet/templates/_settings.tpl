@@ -52,11 +52,13 @@ ${secret:/etc/freshet/sasl:sasl.jaas.config}
       "process.roles" .role
       "log.dirs" "/var/lib/freshet/data"
       "storage.uri" $values.storage.uri
-      "wal.lanes" "s3"
-      "wal.lane" "s3"
+      "wal.lanes" (ternary "s3" "s3,express" (empty $values.wal.express.uris))
+      "wal.lane" $values.wal.lane
       "controller.quorum.bootstrap.servers" (join "," $voters)
       "controller.listener.names" "CONTROLLER"
       "http.listener" (ternary "https://:8080" ":8080" (not (empty $values.tls.existingSecret))) -}}
+{{- with $values.wal.s3.uri }}{{ $_ := set $fixed "wal.s3.uri" . }}{{ end -}}
+{{- with $values.wal.express.uris }}{{ $_ := set $fixed "wal.express.uris" (join "," .) }}{{ end -}}
 {{- $settings := include "freshet.sharedSettings" $root | fromJson -}}
 {{- $listeners := list "CONTROLLER" -}}
 {{- if eq .role "controller" -}}
@@ -89,7 +91,7 @@ ${secret:/etc/freshet/sasl:sasl.jaas.config}
 {{- $routing := $values.zones.routing -}}
 {{- $_ = set $fixed "zone.routing" (get (dict "true" "on" "false" "off") (toString $routing) | default $routing) -}}
 
-{{- $reserved := concat (keys $fixed) (list "node.id" "broker.id" "broker.rack" "advertised.listeners" "controller.quorum.voters" "log.dir") -}}
+{{- $reserved := concat (keys $fixed) (list "node.id" "broker.id" "broker.rack" "advertised.listeners" "controller.quorum.voters" "log.dir" "wal.s3.uri" "wal.express.uris") -}}
 {{- range list $values.config (get $values (print .role "s")).config -}}
 {{- range $key, $value := . -}}
 {{- if has $key $reserved -}}

@@ -3,6 +3,19 @@
 {{- fail "storage.uri is required, for example s3://bucket?region=eu-central-1" }}
 {{- end }}
 
+{{- with .Values.wal }}
+{{- if not (has (len .express.uris) (list 0 3)) }}
+{{- fail "wal.express.uris needs exactly three stores, one in each of three zones." }}
+{{- end }}
+{{- if and (eq .lane "express") (not .express.uris) }}
+{{- fail "wal.lane=express requires wal.express.uris." }}
+{{- end }}
+{{- $stores := compact (concat (list $.Values.storage.uri .s3.uri) .express.uris) }}
+{{- if ne (len $stores) (len (uniq $stores)) }}
+{{- fail "storage.uri, wal.s3.uri and wal.express.uris must all be different stores." }}
+{{- end }}
+{{- end }}
+
 {{- $name := include "freshet.name" . }}
 {{- if or (not (regexMatch "^[a-z][-a-z0-9]*$" $name)) (not (kindIs "string" (printf "name: %s" $name | fromYaml).name)) }}
 {{- fail (printf "%s cannot be the name of a Service. Set fullnameOverride to a name such as freshet." $name) }}
