@@ -8,7 +8,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is not responding"
-          description: Check the process and /readyz, then restart the node. Partitions on the S3 WAL fail over automatically. Partitions on the block WAL stay offline unless wal.takeover.path is set.
+          description: Check the process and /readyz, then restart the node. Partitions on the S3 WAL or the express WAL fail over automatically. Partitions on the block WAL stay offline unless wal.takeover.path is set.
       - alert: FreshetNodeNotReady
         expr: freshet_node_ready == 0
         for: 5m
@@ -43,7 +43,21 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is rejecting writes to WAL lane {{ $labels.lane }}"
-          description: Check /readyz for the cause. The block WAL depends on its disk, and the S3 WAL depends on the object store.
+          description: Check /readyz for the cause. The block WAL depends on its disk, and the other WALs depend on their stores.
+      - alert: FreshetExpressStoreUnavailable
+        expr: freshet_wal_express_stores_available < 3
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The express WAL of {{ $labels.instance }} can use only {{ $value }} of its 3 stores"
+          description: Writes need two stores. The console's Storage screen and the server log show the store and the cause. Restore access to it.
+      - alert: FreshetExpressWalStalled
+        expr: freshet_wal_express_stalled > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The express WAL of {{ $labels.instance }} cannot acknowledge writes"
+          description: Fewer than two of its stores accept slots. Restore access to them, and writes resume automatically. See docs/operations/express-wal.md.
       - alert: FreshetWritersHeldBack
         expr: freshet_storage_overloaded > 0
         for: 1m
@@ -64,7 +78,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} WALs of failed brokers are not sealed"
-          description: Their partitions cannot accept writes. Check freshet_wal_s3_takeover_failures_total and the object store.
+          description: Their partitions cannot accept writes. Check freshet_wal_s3_takeover_failures_total and the WAL's stores.
       - alert: FreshetStoreRefuses
         expr: sum by (instance, op) (rate(freshet_objectstore_requests_total{outcome=~"unavailable|throttled|indeterminate|denied"}[5m])) > 0.1 * sum by (instance, op) (rate(freshet_objectstore_requests_total[5m]))
         for: 5m

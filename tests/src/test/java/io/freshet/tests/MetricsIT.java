@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -80,7 +81,13 @@ class MetricsIT {
                         "ssl.keystore.location",
                         keystore.toString(),
                         "ssl.keystore.password",
-                        Certificates.PASSWORD));
+                        Certificates.PASSWORD,
+                        "wal.lanes",
+                        "block,express",
+                        "wal.express.uris",
+                        Stream.of("a", "b", "c")
+                                .map(zone -> "file://" + folder.resolve(zone))
+                                .collect(Collectors.joining(","))));
         subscribeToClientMetrics();
         write();
         commit();

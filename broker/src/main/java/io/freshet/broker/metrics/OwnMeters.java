@@ -77,12 +77,36 @@ final class OwnMeters {
                         freshet_wal_s3_readbacks_total | | Slots read back to determine their writer
                         freshet_wal_s3_records_total | | Entries written durably
                         freshet_wal_s3_bytes_total | | Slot bytes written durably
-                        freshet_wal_s3_takeover_unsealed | | WALs of failed brokers that are not sealed yet
+                        freshet_wal_s3_takeover_unsealed | | S3 and express WALs of failed brokers that are not sealed yet
                         freshet_wal_s3_takeover_seal_seconds | | Time from detecting a failed broker's WAL to sealing it
                         freshet_wal_s3_takeover_failures_total | | Failed attempts to seal a WAL
                         freshet_wal_s3_sealed_slots_read_total | | Slots read from sealed WALs
                         freshet_wal_s3_sealed_freed_total | | Sealed WALs whose slots were deleted
                         freshet_wal_s3_sealed_retired_total | | Sealed WALs removed from the metadata
+                        """),
+                part("Express WAL", """
+                        freshet_wal_express_stores_available | | Stores that receive copies of slots: 3 normally, and at least 2 for writes to succeed
+                        freshet_wal_express_used | | Bytes in slots that are still needed
+                        freshet_wal_express_pending | | Bytes that are not durable yet
+                        freshet_wal_express_inflight | | Slots with a PUT in flight
+                        freshet_wal_express_stalled | | 1 while the WAL is stalled waiting for two of its stores
+                        freshet_wal_express_failed | | 1 if the WAL has failed permanently
+                        freshet_wal_express_latency_seconds | | Time from the first entry of a batch to its acknowledgement
+                        freshet_wal_express_age_seconds | | Age of a batch when it is closed
+                        freshet_wal_express_put_seconds | | Latency of successful PUT requests
+                        freshet_wal_express_slot_bytes | | Size of a slot
+                        freshet_wal_express_puts_total | | PUT requests for slots to all three stores, including retries and hedged requests
+                        freshet_wal_express_hedges_total | | Hedged PUT requests, sent because the first request was slow
+                        freshet_wal_express_retries_total | | PUT requests retried after a failure
+                        freshet_wal_express_readbacks_total | | Slots read back to determine their writer
+                        freshet_wal_express_records_total | | Entries written durably
+                        freshet_wal_express_bytes_total | | Slot bytes written durably, counted once for all copies
+                        """),
+                part("WAL stores", """
+                        freshet_wal_store_requests_total | store, op, outcome | Requests to a store of `wal.express.uris` or `wal.s3.uri`. They are not included in `freshet_objectstore_*`
+                        freshet_wal_store_bytes_total | store, op | Bytes transferred by successful requests
+                        freshet_wal_store_latency_seconds | store, op | Request latency
+                        freshet_wal_store_retries_total | store, op | Retried requests
                         """),
                 part("Uploads and tail cache", """
                         freshet_storage_overloaded | | 1 while produce requests wait for uploads
@@ -193,7 +217,7 @@ final class OwnMeters {
                         freshet_zone_relay_held_bytes | | Memory of the produce requests that this broker is relaying
                         freshet_zone_relay_errors_total | reason | Failures of this broker as a relay: `put` or `get` of an object, an unreachable `owner`, or `full` memory
                         freshet_zone_store_writes_total | kind | Objects that this broker wrote as a relay
-                        freshet_zone_store_reads_total | kind | Object store requests that read a relay's object (`relay`) or a slot of another broker's S3 WAL (`tail`)
+                        freshet_zone_store_reads_total | kind | Object store requests that read a relay's object (`relay`), or a slot of another broker from the object store (`tail`) or from a WAL store (`wal`)
                         """),
                 part("Cluster links", """
                         freshet_link_topics | link, phase | Linked topics by phase. The active broker with the lowest ID reports all link gauges

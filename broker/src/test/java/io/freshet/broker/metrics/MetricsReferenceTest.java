@@ -19,8 +19,13 @@ class MetricsReferenceTest {
     private static final Path RELEASED = Path.of("..", "cli", "src", "test", "resources", "released-names.txt");
     private static final Pattern METER_NAME = Pattern.compile("\"(freshet\\.[a-z0-9.]*[a-z0-9])\"");
 
+    /** The meters of the S3 and express WALs, whose names begin with a prefix that contains the lane. */
+    private static final Pattern LANE_METER_NAME =
+            Pattern.compile("(?:prefix \\+ |metrics\\.gauge\\(\\s*)\"([a-z.]+)\"");
+
     /** Strings that look like meter names but are not. */
-    private static final Set<String> NOT_METERS = Set.of("freshet.store.uri", "freshet.storage.location");
+    private static final Set<String> NOT_METERS =
+            Set.of("freshet.wal.s3.stores.available", "freshet.store.uri", "freshet.storage.location");
 
     @Test
     void theReferenceIsFresh() throws IOException {
@@ -58,7 +63,9 @@ class MetricsReferenceTest {
                 .collect(Collectors.toSet());
         Set<String> meters = meterNamesInSources();
 
-        assertThat(meters).contains("freshet.wal.used", "freshet.table.rows");
+        assertThat(meters)
+                .contains(
+                        "freshet.wal.used", "freshet.table.rows", "freshet.wal.s3.puts", "freshet.wal.express.stalled");
         assertThat(meters)
                 .filteredOn(meter -> Stream.of("", "_total", "_seconds", "_bytes", "_bytes_total")
                         .noneMatch(suffix -> explained.contains(meter.replace('.', '_') + suffix)))
@@ -75,6 +82,12 @@ class MetricsReferenceTest {
                     String source = Files.readString(file);
                     if (source.contains("import io.micrometer.")) {
                         METER_NAME.matcher(source).results().forEach(match -> names.add(match.group(1)));
+                    }
+                    if (file.endsWith("S3Wal.java") || file.endsWith("S3WalMetrics.java")) {
+                        LANE_METER_NAME.matcher(source).results().forEach(match -> {
+                            names.add("freshet.wal.s3." + match.group(1));
+                            names.add("freshet.wal.express." + match.group(1));
+                        });
                     }
                 }
             }
