@@ -118,6 +118,7 @@ final class EmptyController {
             return Optional.empty();
         }
         if (hasRecords && owner.clusterId().isEmpty()) {
+            PlacedWals.requireNoWalStore(store);
             throw invalid(
                     "The object store " + store.describe() + " contains records but has no owner, and " + directory
                             + " is empty. For a new cluster, use another storage.uri. To recover the records, run"
@@ -236,8 +237,8 @@ final class EmptyController {
 
     private void restore(Decision decision) {
         LOG.info("Restoring cluster {} from the metadata mirror in {}", decision.clusterId(), store.describe());
-        Restore.Options how =
-                new Restore.Options(decision.voters(), options.restore() == RestoreMode.ACCEPT_LOSS, false);
+        Restore.Options how = new Restore.Options(
+                decision.voters(), options.restore() == RestoreMode.ACCEPT_LOSS, false, WalStoreOptions.RECORDED);
         Restore.Result result;
         try {
             result = new Restore(config, store, how)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.storage.inspect.Finding;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +13,7 @@ final class Findings {
 
     private final RecoveryListener listener;
     private final List<Finding> kept = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private long count;
 
     Findings(RecoveryListener listener) {
@@ -23,6 +26,26 @@ final class Findings {
             kept.add(finding);
         }
         listener.finding(finding);
+    }
+
+    /** Adds the finding for an object that failed to load, or rethrows {@code failure} if the object is not corrupt. */
+    void addCorrupt(String key, FreshetException failure) {
+        if (failure.kind() != ErrorKind.CORRUPT) {
+            throw failure;
+        }
+        add(Finding.ofObject(Finding.Kind.DAMAGED, key, -1, -1, String.valueOf(failure.getMessage())));
+    }
+
+    /** Reports a problem that has lost no records. */
+    void warn(String warning) {
+        if (warnings.size() < MAX_KEPT) {
+            warnings.add(warning);
+        }
+        listener.progress("WARNING: " + warning);
+    }
+
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     long count() {

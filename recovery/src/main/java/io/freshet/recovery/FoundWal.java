@@ -95,7 +95,7 @@ final class FoundWal {
 
     private List<Run> runs() {
         List<Run> runs = new ArrayList<>();
-        Run run = new Run(slots.firstKey());
+        Run run = new Run(slots.isEmpty() ? 0 : slots.firstKey());
         for (Map.Entry<Long, Slot> entry : slots.entrySet()) {
             Slot slot = entry.getValue();
             if (slot.isSound && !slot.isFence && entry.getKey() == run.end) {

@@ -49,7 +49,8 @@ public final class Fsck {
             StoragePages.Overview overview,
             OpenStore store,
             ParallelReads reads,
-            boolean deep) {
+            boolean deep,
+            PlacedWals placed) {
         this.listener = listener;
         this.node = node;
         this.overview = overview;
@@ -57,13 +58,14 @@ public final class Fsck {
         this.reads = reads;
         this.deep = deep;
         this.findings = new Findings(listener);
-        this.wals = new WalFsck(listener, node, store, reads, deep, findings);
+        this.wals = new WalFsck(listener, node, store, reads, deep, findings, placed);
     }
 
     /**
      * The result. The component names are the fields of {@code freshet storage fsck --output json}.
      *
      * @param findings the first 10,000 of {@code findingCount}
+     * @param warnings problems that have lost no records, such as an unreachable store of an express WAL
      */
     public record Report(
             String clusterId,
@@ -78,7 +80,8 @@ public final class Fsck {
             long retiredObjects,
             long youngUnknownObjects,
             long findingCount,
-            List<Finding> findings) {}
+            List<Finding> findings,
+            List<String> warnings) {}
 
     /**
      * Verifies {@code store} against the metadata of {@code node}. Writes nothing.
@@ -93,9 +96,11 @@ public final class Fsck {
             OpenStore store,
             int threads,
             boolean deep,
+            WalStoreOptions walStores,
             RecoveryListener listener) {
-        try (ParallelReads reads = new ParallelReads(threads)) {
-            return new Fsck(listener, node, overview, store, reads, deep).verify();
+        try (PlacedWals placed = new PlacedWals(store, walStores);
+                ParallelReads reads = new ParallelReads(threads)) {
+            return new Fsck(listener, node, overview, store, reads, deep, placed).verify();
         }
     }
 
@@ -122,7 +127,8 @@ public final class Fsck {
                 retired,
                 young,
                 findings.count(),
-                findings.kept());
+                findings.kept(),
+                findings.warnings());
     }
 
     private void checkObjects(List<LiveObject> page) {

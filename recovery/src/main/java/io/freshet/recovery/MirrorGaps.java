@@ -4,6 +4,8 @@ package io.freshet.recovery;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalState;
 import io.freshet.metadata.Manifests;
 import io.freshet.metadata.ObjectState;
 import io.freshet.metadata.mirror.MirrorMode;
@@ -33,6 +35,7 @@ final class MirrorGaps {
     private static final int MAX_UNCOMMITTED_UPLOADS = StorageConfig.defaults().uploadsInFlight();
 
     private final OpenStore store;
+    private final PlacedWals placed;
     private final ParallelReads reads;
     private final Manifests manifests;
     private final long nextStreamId;
@@ -50,7 +53,8 @@ final class MirrorGaps {
     private long liveObjectsFound;
     private long uncommittedObjects;
 
-    MirrorGaps(OpenStore store, ParallelReads reads, MirroredState state) {
+    MirrorGaps(OpenStore store, PlacedWals placed, ParallelReads reads, MirroredState state) {
+        this.placed = placed;
         this.store = store;
         this.reads = reads;
         this.manifests = state.manifests();
@@ -73,7 +77,12 @@ final class MirrorGaps {
             List<String> missingSlots) {}
 
     Result find() {
+        PlacedWalGaps.Result others = PlacedWalGaps.find(placed, reads, manifests.wals(), this::isUploaded);
+        others.recovered().forEach(this::addRecovered);
         readWals();
+        others.unreferenced().forEach(this::checkUnreferenced);
+        slots += others.slots();
+        missingSlots.addAll(others.missingSlots());
         store.forEachPage(ObjectKeys.DATA_PREFIX, this::readObjects);
         long missing = liveObjects() - liveObjectsFound;
         boolean isOutdated = wasTurnedOff
@@ -90,7 +99,7 @@ final class MirrorGaps {
                 risks.add(describe(streamId, end));
             }
         });
-        List<String> losses = new ArrayList<>();
+        List<String> losses = new ArrayList<>(others.losses());
         if (wasTurnedOff) {
             losses.add("all metadata changes after " + MirrorMode.CONFIG + " was set to off");
         }
@@ -100,6 +109,16 @@ final class MirrorGaps {
         }
         return new Result(
                 slots, uncommittedObjects, losses, risks, losses.isEmpty() ? List.of() : List.copyOf(missingSlots));
+    }
+
+    private boolean isUploaded(WalState wal) {
+        return manifests
+                .walSeal(wal.brokerId(), wal.brokerEpoch())
+                .filter(seal -> seal.streamEnds().entrySet().stream()
+                        .allMatch(end -> manifests.stream(end.getKey())
+                                .map(stream -> stream.endOffset() >= end.getValue())
+                                .orElse(true)))
+                .isPresent();
     }
 
     private String describe(long streamId, long end) {
@@ -122,28 +141,28 @@ final class MirrorGaps {
         List<String> unknown = new ArrayList<>();
         store.forEachPage(
                 ObjectKeys.WAL_PREFIX,
-                page -> page.forEach(object -> ObjectKeys.slot(object.key()).ifPresent(slot -> {
-                    String wal = slot.brokerId() + "/" + slot.brokerEpoch();
-                    Long next = nextSlots.get(wal);
-                    if (next == null) {
-                        unknown.add(object.key());
-                    } else if (next == slot.number()) {
-                        nextSlots.put(wal, next + 1);
-                        recovered.add(object.key());
-                    } else if (next < slot.number() && unsealed.contains(wal)) {
-                        missingSlots.add(ObjectKeys.slotKey(slot.brokerId(), slot.brokerEpoch(), next));
-                    }
-                })));
+                page -> page.forEach(object -> ObjectKeys.slot(object.key())
+                        .filter(slot -> !WalEpochs.isExpress(slot.brokerEpoch()))
+                        .ifPresent(slot -> {
+                            String wal = slot.brokerId() + "/" + slot.brokerEpoch();
+                            Long next = nextSlots.get(wal);
+                            if (next == null) {
+                                unknown.add(object.key());
+                            } else if (next == slot.number()) {
+                                nextSlots.put(wal, next + 1);
+                                recovered.add(object.key());
+                            } else if (next < slot.number() && unsealed.contains(wal)) {
+                                missingSlots.add(ObjectKeys.slotKey(slot.brokerId(), slot.brokerEpoch(), next));
+                            }
+                        })));
         slots = recovered.size();
-        forEachSegment(recovered, trailer -> {
-            StreamSegment segment = trailer.segment();
-            if (isCovered(trailer)) {
-                walEnds.merge(segment.streamId(), segment.endOffset(), Math::max);
-            } else {
-                lostEnds.merge(segment.streamId(), segment.endOffset(), Math::max);
-            }
-        });
+        forEachSegment(recovered, this::addRecovered);
         forEachSegment(unknown, this::checkUnreferenced);
+    }
+
+    private void addRecovered(SegmentTrailer trailer) {
+        StreamSegment segment = trailer.segment();
+        (isCovered(trailer) ? walEnds : lostEnds).merge(segment.streamId(), segment.endOffset(), Math::max);
     }
 
     /** Whether the mirror knows the stream, or its deletion, and the leader epoch that wrote the segment. */

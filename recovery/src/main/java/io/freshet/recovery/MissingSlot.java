@@ -59,6 +59,11 @@ public final class MissingSlot {
      * @return false if an object has appeared at the key in the meantime; that object is kept
      */
     public boolean endWal() {
+        return fence(store, slot);
+    }
+
+    /** Returns false if the key already has an object. */
+    static boolean fence(OpenStore store, ObjectKeys.Slot slot) {
         SlotName name = new SlotName(
                 new SlotKey(slot.brokerId(), slot.brokerEpoch(), slot.number()), slot.brokerId(), NO_OBJECT_ID);
         return store.createFence(keyOf(slot), new SlotObjects(BLOCK_BYTES).fence(name));

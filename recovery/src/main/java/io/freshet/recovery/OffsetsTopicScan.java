@@ -15,10 +15,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Reads the records of {@code __consumer_offsets} from objects and slots. Used by one thread, which delegates the reads. */
 final class OffsetsTopicScan {
-    private final OpenStore store;
+    private final Function<String, OpenStore> stores;
     private final RecoveryListener listener;
     private final Map<Long, Integer> partitionsByStream;
     private final StoredGroups groups = new StoredGroups();
@@ -32,9 +33,13 @@ final class OffsetsTopicScan {
 
     private record Loaded(Block block, ByteBuffer batches) {}
 
-    /** @param partitionsByStream the streams of the topic */
-    OffsetsTopicScan(OpenStore store, RecoveryListener listener, Map<Long, Integer> partitionsByStream) {
-        this.store = store;
+    /**
+     * @param stores the store that holds each key
+     * @param partitionsByStream the streams of the topic
+     */
+    OffsetsTopicScan(
+            Function<String, OpenStore> stores, RecoveryListener listener, Map<Long, Integer> partitionsByStream) {
+        this.stores = stores;
         this.listener = listener;
         this.partitionsByStream = partitionsByStream;
     }
@@ -48,6 +53,7 @@ final class OffsetsTopicScan {
     }
 
     private List<Block> blocksOf(String key) {
+        OpenStore store = stores.apply(key);
         ObjectLayout layout =
                 ObjectVerdict.of(store, key, ObjectVerdict.ANY_SIZE, false).layout();
         if (layout == null) {

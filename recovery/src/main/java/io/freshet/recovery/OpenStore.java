@@ -14,6 +14,7 @@ import io.freshet.storage.inspect.ObjectBytes;
 import io.freshet.wal.s3.SlotFormat.EncodedSlot;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,24 +25,32 @@ import java.util.function.Consumer;
 
 /** A blocking client of an object store, for tools. The public methods only read. Thread-safe. */
 public final class OpenStore implements AutoCloseable {
-    private static final long TIMEOUT_SECONDS = 120;
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     static final int KEYS_PER_PAGE = 1000;
 
     private final Threads.SchedulerThread scheduler;
     private final ObjectStore store;
+    private final Duration timeout;
 
-    private OpenStore(Threads.SchedulerThread scheduler, ObjectStore store) {
+    private OpenStore(Threads.SchedulerThread scheduler, ObjectStore store, Duration timeout) {
+        this.timeout = timeout;
         this.scheduler = scheduler;
         this.store = store;
     }
 
     /** Opens the store at {@code uri}, which has the syntax of {@code storage.uri}. */
     public static OpenStore open(String uri) {
+        return open(uri, TIMEOUT);
+    }
+
+    /** @param timeout how long each request may take */
+    static OpenStore open(String uri, Duration timeout) {
         Threads.SchedulerThread scheduler = Threads.scheduler("freshet-storage-tool");
         try {
             return new OpenStore(
                     scheduler,
-                    ObjectStores.open(uri, new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure()));
+                    ObjectStores.open(uri, new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure()),
+                    timeout);
         } catch (RuntimeException e) {
             scheduler.close();
             throw e;
@@ -110,15 +119,15 @@ public final class OpenStore implements AutoCloseable {
         }
     }
 
-    private <T> T await(CompletableFuture<T> future) {
+    <T> T await(CompletableFuture<T> future) {
         try {
-            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw FreshetException.of(e);
         } catch (TimeoutException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
-                    store.describe() + " did not respond within " + TIMEOUT_SECONDS
+                    store.describe() + " did not respond within " + timeout.toSeconds()
                             + " s; check that the object store is reachable",
                     e);
         } catch (InterruptedException e) {

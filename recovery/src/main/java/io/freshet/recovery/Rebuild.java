@@ -47,6 +47,7 @@ public final class Rebuild {
 
     private final RecoveryListener listener;
     private final OpenStore store;
+    private final PlacedWals placed;
     private final ParallelReads reads;
     private final Options options;
     private final Findings findings;
@@ -76,7 +77,8 @@ public final class Rebuild {
             boolean deep,
             int threads,
             String bucket,
-            String warehouse) {}
+            String warehouse,
+            WalStoreOptions walStores) {}
 
     /** A stream in the rebuilt metadata. */
     public record RebuiltStream(
@@ -103,17 +105,22 @@ public final class Rebuild {
             List<RebuiltStream> streams,
             List<FoundTable> tables,
             long findingCount,
-            List<Finding> findings) {}
+            List<Finding> findings,
+            List<String> warnings) {}
 
     /**
      * The report, and what the operator must know before the first start.
      *
      * @param hasMirror whether the store holds a metadata mirror, in which case the node must start with {@code metadata.mirror=off}
      * @param formerOwner the other cluster from which the first start takes over the store
+     * @param walStores the URIs of the WAL stores that the node reads, each with the only cluster that can open WALs in it
      */
-    public record Result(Report report, boolean hasMirror, Optional<String> formerOwner) {}
+    public record Result(
+            Report report, boolean hasMirror, Optional<String> formerOwner, Map<String, String> walStores) {}
 
-    private Rebuild(RecoveryListener listener, OpenStore store, ParallelReads reads, Options options) {
+    private Rebuild(
+            RecoveryListener listener, OpenStore store, PlacedWals placed, ParallelReads reads, Options options) {
+        this.placed = placed;
         this.listener = listener;
         this.store = store;
         this.reads = reads;
@@ -124,8 +131,10 @@ public final class Rebuild {
 
     /** Reads {@code store}, and writes the metadata if there are no findings or the loss is accepted. Never writes to the store. */
     public static Result run(OpenStore store, Options options, RecoveryListener listener) {
-        try (ParallelReads reads = new ParallelReads(options.threads())) {
-            return new Rebuild(listener, store, reads, options).rebuild();
+        PlacedWals.requireNoWalStore(store);
+        try (PlacedWals placed = new PlacedWals(store, options.walStores());
+                ParallelReads reads = new ParallelReads(options.threads())) {
+            return new Rebuild(listener, store, placed, reads, options).rebuild();
         }
     }
 
@@ -159,7 +168,7 @@ public final class Rebuild {
                     .forEach(row -> byObject.computeIfAbsent(row.objectId(), id -> new ArrayList<>())
                             .add(row));
         }
-        WalContent wals = new WalContent(store, reads, options.node().nodeId(), findings);
+        WalContent wals = new WalContent(store, placed, reads, options.node().nodeId(), findings);
         wals.read();
         wals.checkAgainst(logs);
         RegistryFsck.run(store, reads, 0, findings, listener);
@@ -188,8 +197,9 @@ public final class Rebuild {
                 streams,
                 tables.all(),
                 findings.count(),
-                findings.kept());
-        return new Result(report, hasMirror, formerOwner(clusterId));
+                findings.kept(),
+                findings.warnings());
+        return new Result(report, hasMirror, formerOwner(clusterId), wals.walStores());
     }
 
     private static long nextStreamId(List<RebuiltStream> streams) {
@@ -209,7 +219,7 @@ public final class Rebuild {
             }
         });
         partitions.keySet().forEach(streamId -> keys.addAll(wals.slotKeys(streamId)));
-        return new OffsetsTopicScan(store, listener, partitions).read(reads, keys);
+        return new OffsetsTopicScan(wals::storeOf, listener, partitions).read(reads, keys);
     }
 
     private Optional<String> formerOwner(String clusterId) {

@@ -39,7 +39,7 @@ public final class Restore {
      * @param acceptLoss whether to restore from a mirror that lacks the metadata of stored records
      * @param assumeStopped whether to skip the check that no controller is running
      */
-    public record Options(List<Voter> voters, boolean acceptLoss, boolean assumeStopped) {}
+    public record Options(List<Voter> voters, boolean acceptLoss, boolean assumeStopped, WalStoreOptions walStores) {}
 
     /**
      * @param voters as {@code id@host:port,…}; empty for a broker-only node
@@ -106,6 +106,14 @@ public final class Restore {
                     + mirrored + "; use bin/freshet storage fsck --rebuild");
         }
         return mirrored;
+    }
+
+    /** The restored brokers use the URIs in the mirror, whichever this process uses. */
+    private static void requireOwnWalStores(PlacedWals placed, MirroredState state) {
+        state.manifests()
+                .wals()
+                .forEach(wal -> placed.requireOwnStores(
+                        new PlacedWals.Name(wal.brokerId(), wal.brokerEpoch()), wal.placement(), false));
     }
 
     private static FreshetException invalid(String message) {
@@ -181,13 +189,17 @@ public final class Restore {
                 return; // the same state, with this node's fence
             }
             MirrorGaps.Result gaps;
-            try (ParallelReads reads = new ParallelReads(READ_THREADS)) {
-                gaps = new MirrorGaps(store, reads, state).find();
+            try (PlacedWals placed = new PlacedWals(store, options.walStores());
+                    ParallelReads reads = new ParallelReads(READ_THREADS)) {
+                if (isAtRest) {
+                    requireOwnWalStores(placed, state);
+                }
+                gaps = new MirrorGaps(store, placed, reads, state).find();
             }
             List<String> losses = gaps.losses();
             if (isAtRest && !losses.isEmpty() && !options.acceptLoss()) {
                 throw invalid("The metadata mirror is older than the records in " + store.describe()
-                        + ", probably because it was off or stalled:\n  "
+                        + ", probably because it was off or stalled, or a WAL cannot be read:\n  "
                         + String.join("\n  ", losses.subList(0, Math.min(losses.size(), MAX_LOSSES_LISTED)))
                         + (losses.size() > MAX_LOSSES_LISTED
                                 ? "\n  and " + (losses.size() - MAX_LOSSES_LISTED) + " more"

@@ -54,6 +54,7 @@ public final class StoreClaim {
 
     /** Reads the current state of the store and writes nothing. */
     public static StoreClaim prepare(OpenStore store, Request request) {
+        PlacedWals.requireNoWalStore(store);
         return new StoreClaim(store, request);
     }
 

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
+import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.storage.format.SegmentTrailer;
@@ -16,21 +19,29 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * The S3 WALs in a bucket. Their records are not copied: the rebuilt metadata names the WALs, and whoever opens a stream reads them.
  * Those of the node that will start are named as not sealed, so that its first start fences and seals them, as after any crash. Those
- * of other nodes, which are gone, and one that ends at a damaged slot, are named as sealed at the end that was found. Used by one thread.
+ * of other nodes, which are gone, and one that ends at a damaged slot, are named as sealed at the end that was found.
+ * So are the WALs in other stores, which {@link FoundPlacedWal} reads. Used by one thread.
  */
 final class WalContent {
     private final OpenStore store;
+    private final PlacedWals placed;
     private final ParallelReads reads;
     private final int nodeId;
     private final Findings findings;
     /** By the prefix of their keys. */
     private final Map<String, FoundWal> found = new TreeMap<>();
+
+    private final List<FoundPlacedWal> foundPlaced = new ArrayList<>();
+    /** By key, the stores of the slots that are not in the cluster's object store. */
+    private final Map<String, OpenStore> slotStores = new HashMap<>();
 
     private final List<FoundWal.Usable> usable = new ArrayList<>();
     private final Map<Long, List<StreamSegment>> segments = new TreeMap<>();
@@ -43,7 +54,8 @@ final class WalContent {
     private long maxObjectId;
     private long maxBrokerEpoch = -1;
 
-    WalContent(OpenStore store, ParallelReads reads, int nodeId, Findings findings) {
+    WalContent(OpenStore store, PlacedWals placed, ParallelReads reads, int nodeId, Findings findings) {
+        this.placed = placed;
         this.store = store;
         this.reads = reads;
         this.nodeId = nodeId;
@@ -51,13 +63,44 @@ final class WalContent {
     }
 
     void read() {
+        placed.names().forEach(this::readPlaced);
         store.forEachPage(ObjectKeys.WAL_PREFIX, page -> {
             List<ObjectStat> slotsOfPage = page.stream()
-                    .filter(object -> ObjectKeys.slot(object.key()).isPresent())
+                    .filter(object -> ObjectKeys.slot(object.key())
+                            .filter(slot -> !WalEpochs.isExpress(slot.brokerEpoch()))
+                            .isPresent())
                     .toList();
             reads.forEach(
                     slotsOfPage, slot -> ObjectVerdict.of(store, slot.key(), ObjectVerdict.ANY_SIZE, true), this::add);
         });
+    }
+
+    private void readPlaced(PlacedWals.Name name) {
+        maxBrokerEpoch = Math.max(maxBrokerEpoch, WalEpochs.registration(name.epoch()));
+        Optional<WalPlacement> placement;
+        try {
+            placement = placed.placement(name);
+        } catch (FreshetException e) {
+            findings.addCorrupt(name.placementKey(), e);
+            return;
+        }
+        if (placement.isEmpty()) {
+            findings.warn(name.placementKey()
+                    + " is missing. Unless that WAL was retired, restore the object and rebuild again");
+            return;
+        }
+        placed.requireOwnStores(name, placement.get(), true);
+        FoundPlacedWal wal = new FoundPlacedWal(placed.of(name, placement.get()), reads, findings);
+        foundPlaced.add(wal);
+        for (SlotCopies slot : wal.slots()) {
+            SlotCopies.Copy copy = slot.data();
+            ObjectLayout layout = copy == null ? null : copy.verdict().layout();
+            if (copy != null && layout != null) {
+                slots++;
+                slotStores.put(copy.verdict().key(), copy.store());
+                addStreams(copy.verdict().key(), layout);
+            }
+        }
     }
 
     private void add(ObjectVerdict verdict) {
@@ -76,13 +119,16 @@ final class WalContent {
         String prefix = verdict.key().substring(0, verdict.key().lastIndexOf('/'));
         found.computeIfAbsent(prefix, name -> new FoundWal(key.brokerId(), key.brokerEpoch(), key.brokerId() != nodeId))
                 .add(key.number(), new FoundWal.Slot(isSound, verdict.isFence(), held));
-        if (!isSound) {
-            return;
+        if (isSound) {
+            addStreams(verdict.key(), layout);
         }
+    }
+
+    private void addStreams(String key, ObjectLayout layout) {
         maxObjectId = Math.max(maxObjectId, layout.objectId());
         for (SegmentTrailer trailer : layout.segments()) {
             long streamId = trailer.segment().streamId();
-            slotKeysByStream.computeIfAbsent(streamId, id -> new ArrayList<>()).add(verdict.key());
+            slotKeysByStream.computeIfAbsent(streamId, id -> new ArrayList<>()).add(key);
             trailer.checkpoint().epochStarts().forEach(start -> epochs.merge(streamId, start.leaderEpoch(), Math::max));
         }
     }
@@ -91,15 +137,54 @@ final class WalContent {
     void checkAgainst(List<RebuiltLog> logs) {
         Map<Long, Long> ends = new HashMap<>();
         logs.forEach(log -> ends.put(log.streamId(), log.endOffset()));
-        for (FoundWal wal : found.values()) {
-            FoundWal.Usable part = wal.usable(ends);
-            usable.add(part);
+        found.values().forEach(wal -> usable.add(wal.usable(ends)));
+        foundPlaced.forEach(wal -> usable.add(wal.usable(ends)));
+        for (FoundWal.Usable part : usable) {
             part.segments()
                     .forEach(segment -> segments.computeIfAbsent(segment.streamId(), id -> new ArrayList<>())
                             .add(segment));
             reportLost(part);
         }
         reportGaps(ends);
+        placed.forEachStray(reads, placedWals(), stray -> reportStray(stray, ends));
+    }
+
+    private List<PlacedWal> placedWals() {
+        return foundPlaced.stream().map(FoundPlacedWal::wal).toList();
+    }
+
+    private void reportStray(ObjectVerdict stray, Map<Long, Long> ends) {
+        ObjectKeys.Slot slot = ObjectKeys.slot(stray.key()).orElseThrow();
+        ObjectLayout layout = Objects.requireNonNull(stray.layout());
+        maxBrokerEpoch = Math.max(maxBrokerEpoch, WalEpochs.registration(slot.brokerEpoch()));
+        maxObjectId = Math.max(maxObjectId, layout.objectId());
+        for (SegmentTrailer trailer : layout.segments()) {
+            StreamSegment segment = trailer.segment();
+            if (segment.endOffset() > ends.getOrDefault(segment.streamId(), 0L)) {
+                findings.add(Finding.ofRange(
+                        Kind.MISSING,
+                        -1,
+                        segment.streamId(),
+                        segment.startOffset(),
+                        segment.endOffset(),
+                        "these offsets are in slot " + stray.key() + ", which cannot be recovered without "
+                                + PlacedWals.Name.of(slot).placementKey() + " in " + store.describe()));
+            }
+        }
+    }
+
+    /** The WAL stores that the rebuilt metadata refers to, by URI, each with the cluster that marked it. */
+    Map<String, String> walStores() {
+        Map<String, String> stores = new TreeMap<>();
+        placedWals()
+                .forEach(wal -> wal.counting()
+                        .forEach(place -> stores.put(place.client().uri(), wal.clusterId())));
+        return stores;
+    }
+
+    /** The store from which to read an object, or a slot of {@link #slotKeys}. */
+    OpenStore storeOf(String key) {
+        return slotStores.getOrDefault(key, store);
     }
 
     private void reportLost(FoundWal.Usable part) {

@@ -26,6 +26,7 @@ final class WalFsck {
     private final ParallelReads reads;
     private final boolean deep;
     private final Findings findings;
+    private final PlacedWalFsck placed;
     private long wals;
     private long slots;
 
@@ -35,7 +36,9 @@ final class WalFsck {
             OpenStore store,
             ParallelReads reads,
             boolean deep,
-            Findings findings) {
+            Findings findings,
+            PlacedWals placedWals) {
+        this.placed = new PlacedWalFsck(node, placedWals, reads, deep, findings);
         this.listener = listener;
         this.node = node;
         this.store = store;
@@ -50,6 +53,10 @@ final class WalFsck {
 
     private void check(StoragePages.Wal wal) {
         wals++;
+        if (!wal.stores().isEmpty()) {
+            slots += placed.check(wal);
+            return;
+        }
         long end = endOf(wal);
         SortedSet<Long> listed = list(wal);
         if (end == NO_END) {

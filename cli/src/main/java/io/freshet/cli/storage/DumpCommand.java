@@ -7,6 +7,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.recovery.OpenStore;
+import io.freshet.recovery.WalObjects;
 import io.freshet.storage.inspect.ObjectBytes;
 import io.freshet.storage.inspect.ObjectName;
 import java.io.File;
@@ -16,6 +17,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,12 +76,29 @@ final class DumpCommand implements Callable<Integer> {
         }
         String key = isId ? ObjectKeys.dataKey(Long.parseLong(object)) : object;
         try (OpenStore store = OpenStore.open(uri())) {
-            ObjectStat stat = store.stat(key)
-                    .orElseThrow(() -> new FreshetException(
-                            ErrorKind.MISSING,
-                            store.describe() + " has no object " + key + "; check the ID and the bucket"));
+            Optional<List<String>> note = WalObjects.describe(store, key);
+            if (note.isPresent()) {
+                note.get().forEach(line -> print.text("%s", line));
+                print.json(new Note(key, note.get()));
+                return 0;
+            }
+            ObjectStat stat = store.stat(key).orElseThrow(() -> missing(store, key));
             return dump(key, store.bytes(key, stat.sizeBytes()), ObjectName.of(key));
         }
+    }
+
+    /** The JSON document of a WAL's placement or end, or of a store's mark. */
+    record Note(String name, List<String> lines) {}
+
+    private static FreshetException missing(OpenStore store, String key) {
+        List<String> others = WalObjects.otherStores(store, key);
+        return new FreshetException(
+                ErrorKind.MISSING,
+                store.describe() + " has no object " + key
+                        + (others.isEmpty()
+                                ? "; check the ID and the bucket"
+                                : "; the slots of this WAL are in other stores, so pass one of these as --bucket: "
+                                        + String.join(" ", others)));
     }
 
     private String uri() {

@@ -1,27 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
+import io.freshet.cli.http.HttpLogin;
 import io.freshet.cli.output.Printing;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Threads;
 import io.freshet.common.stream.ObjectKeys;
-import io.freshet.recovery.MissingSlot;
 import io.freshet.recovery.OpenStore;
+import io.freshet.recovery.WalEnding;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code freshet storage end-wal SLOT}: gives up the records of a slot that the bucket has lost, and all behind it. It lays a fence into
- * the hole, which every broker that takes the WAL over finds, so that none has to be told or started again.
+ * {@code freshet storage end-wal SLOT}: gives up the records of a slot that the bucket has lost, and all behind it. It writes a fence or
+ * an end, which every broker that takes the WAL over finds, so that none has to be told or started again.
  */
 @Command(
         name = "end-wal",
         description = {
-            "Ends the S3 WAL of a failed broker at a slot (a WAL object) that is missing from the bucket and cannot"
-                    + " be restored.",
+            "Ends the S3 or express WAL of a failed broker at a slot (a WAL object) that is lost, or whose stores cannot be restored.",
             "The records in that slot and in all later slots are discarded. Exits with code 1 if nothing was written."
         },
         mixinStandardHelpOptions = true)
@@ -44,11 +47,27 @@ final class EndWalCommand implements Callable<Integer> {
                     "Confirm the data loss. Without this option, the command only reports what would be discarded.")
     boolean acceptLoss;
 
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            description =
+                    "The HTTP listener of a running node, which confirms that the WAL's owner has failed and that the WAL is not sealed.")
+    @Nullable
+    String http;
+
+    @Mixin
+    HttpLogin login;
+
+    @Option(
+            names = "--assume-stopped",
+            description = "End an express WAL even if its stores show no reason why brokers cannot take it over.")
+    boolean assumeStopped;
+
+    @Mixin
+    WalStoreOption walStores;
+
     @SuppressWarnings("NullAway.Init")
     EndWalCommand() {}
-
-    /** For {@code --output json}. */
-    private record Report(String slot, long slotsBehind, boolean isEnded) {}
 
     @Override
     public Integer call() {
@@ -57,23 +76,41 @@ final class EndWalCommand implements Callable<Integer> {
                         ErrorKind.INVALID,
                         "'" + slot + "' is not the key of a WAL slot; use the key from the broker log"
                                 + " (wal/<broker>/<epoch>/<slot>)"));
+        WalEnding.Options options = new WalEnding.Options(
+                acceptLoss,
+                assumeStopped,
+                walStores.options(),
+                Optional.ofNullable(http).map(address -> new NodeClient(address, login)),
+                () -> Threads.pause(WalEnding.WATCH));
         try (OpenStore store = OpenStore.open(storeOption.required())) {
-            MissingSlot missing = MissingSlot.find(store, key);
-            long behind = missing.laterSlots();
-            boolean isEnded = acceptLoss && missing.endWal();
-            if (isEnded) {
-                print.text(
-                        "%s: the WAL now ends at this slot, and %d later slots are discarded. Brokers resume recovery"
-                                + " automatically",
-                        slot, behind);
-            } else {
-                print.text(
-                        "%s is missing, and %d later slots exist. Nothing was written: restore the object, or retry"
-                                + " with --accept-loss to discard the records in this slot and in the later slots",
-                        slot, behind);
-            }
-            print.json(new Report(slot, behind, isEnded));
-            return isEnded ? 0 : 1;
+            WalEnding.Report report = WalEnding.run(store, key, options);
+            describe(report);
+            print.json(report);
+            return report.isEnded() ? 0 : 1;
+        }
+    }
+
+    private void describe(WalEnding.Report report) {
+        if (report.slotsKept() > 0) {
+            print.text(
+                    "%d slots are readable, and %s in the cluster's object store",
+                    report.slotsKept(), report.isEnded() ? "are now kept" : "would be kept");
+        }
+        report.losses().forEach(loss -> print.text("%s: %s", report.isEnded() ? "Lost" : "Would be lost", loss));
+        if (!report.isEnded()) {
+            print.text(
+                    "%s is missing, and %d later slots exist. Nothing was written: restore the object, or retry"
+                            + " with --accept-loss to discard the records in this slot and in the later slots",
+                    report.slot(), report.slotsBehind());
+            return;
+        }
+        print.text(
+                "%s: the WAL now ends at this slot, and %d later slots are discarded. Brokers resume recovery automatically",
+                report.slot(), report.slotsBehind());
+        if (http == null && !report.losses().isEmpty()) {
+            print.text(
+                    "If brokers keep reporting a missing slot, the WAL was already sealed. Then restore the slot, delete the topics"
+                            + " that stay offline, or run bin/freshet storage fsck --rebuild --accept-loss");
         }
     }
 }

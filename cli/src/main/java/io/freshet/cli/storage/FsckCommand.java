@@ -52,6 +52,9 @@ final class FsckCommand implements Callable<Integer> {
     @Mixin
     HttpLogin login;
 
+    @Mixin
+    WalStoreOption walStores;
+
     @Option(names = "--deep", description = "Read all data, and verify every block and the CRC of every record batch.")
     boolean deep;
 
@@ -139,7 +142,8 @@ final class FsckCommand implements Callable<Integer> {
         StoragePages.Overview overview = node.overview();
         String uri = storeOption.uri().orElse(overview.storageUri());
         try (OpenStore store = OpenStore.open(uri)) {
-            Fsck.Report report = Fsck.run(node, overview, store, threads, deep, new RecoveryOutput(print));
+            Fsck.Report report =
+                    Fsck.run(node, overview, store, threads, deep, walStores.options(), new RecoveryOutput(print));
             printVerified(report, overview.orphanGraceMs());
             print.json(report);
             return report.findingCount() == 0 ? 0 : 1;
@@ -161,7 +165,13 @@ final class FsckCommand implements Callable<Integer> {
                 report.retiredObjects(),
                 report.youngUnknownObjects(),
                 orphanGraceMs);
-        print.text(report.findingCount() == 0 ? "Clean" : report.findingCount() + " findings");
+        if (report.warnings().isEmpty()) {
+            print.text(report.findingCount() == 0 ? "Clean" : report.findingCount() + " findings");
+        } else {
+            print.text(
+                    "%d findings, %d warnings",
+                    report.findingCount(), report.warnings().size());
+        }
     }
 
     private int rebuild() {
@@ -173,8 +183,8 @@ final class FsckCommand implements Callable<Integer> {
                 .filter(given -> !given.isEmpty())
                 .orElse(uri);
         try (OpenStore store = OpenStore.open(uri)) {
-            Rebuild.Options options =
-                    new Rebuild.Options(node, scram, clusterId, map, acceptLoss, deep, threads, uri, tablesUri);
+            Rebuild.Options options = new Rebuild.Options(
+                    node, scram, clusterId, map, acceptLoss, deep, threads, uri, tablesUri, walStores.options());
             Rebuild.Result result = Rebuild.run(store, options, new RecoveryOutput(print));
             printFound(result.report());
             printNextStep(result, options, config);
@@ -248,6 +258,15 @@ final class FsckCommand implements Callable<Integer> {
         print.text(
                 "Topics whose retention is unknown keep all records until you set their retention.ms, retention.bytes"
                         + " and cleanup.policy. ACLs, quotas, and SCRAM users other than those of --add-scram must be re-created.");
+        result.walStores()
+                .forEach(
+                        (uri, clusterId) -> print.text(
+                                "The node reads the old WALs from %s and then deletes them.%s",
+                                uri,
+                                clusterId.equals(report.clusterId())
+                                        ? ""
+                                        : " That store belongs to cluster " + clusterId
+                                                + ": set wal.s3.uri or wal.express.uris to empty buckets or prefixes before you start."));
         result.formerOwner()
                 .ifPresent(id -> print.text(
                         "On startup, the node takes over the store from cluster %s, whose nodes are then rejected."

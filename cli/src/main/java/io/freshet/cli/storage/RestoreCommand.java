@@ -57,13 +57,16 @@ final class RestoreCommand implements Callable<Integer> {
                     "Skip the check that no controller accepts connections, for example behind a proxy. Restore all voters before you start any.")
     boolean assumeStopped;
 
+    @Mixin
+    WalStoreOption walStores;
+
     @SuppressWarnings("NullAway.Init")
     RestoreCommand() {}
 
     @Override
     public Integer call() {
         ServerConfig server = ServerConfig.load(config, Map.of());
-        Restore.Options options = new Restore.Options(voters(), acceptLoss, assumeStopped);
+        Restore.Options options = new Restore.Options(voters(), acceptLoss, assumeStopped, walStores.options());
         Restore.Result result;
         try (OpenStore store = OpenStore.open(server.storageUri())) {
             result = new Restore(server, store, options).run();

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.recovery;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.stream.ObjectKeys;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalPlacement;
+import io.freshet.common.stream.WalStore;
+import io.freshet.storage.inspect.Finding;
+import io.freshet.storage.inspect.Finding.Kind;
+import io.freshet.wal.s3.WalNotes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * An express WAL, or an S3 WAL in a store of its own. Its slots are the union of the stores that count and, for an express WAL, of
+ * the copies in the cluster's object store. The methods block; only {@link #read} may be called by several threads.
+ */
+record PlacedWal(OpenStore main, int brokerId, long epoch, int version, List<WalPlace> places) {
+    boolean isExpress() {
+        return WalEpochs.isExpress(epoch);
+    }
+
+    String key(long slot) {
+        return ObjectKeys.slotKey(brokerId, epoch, slot);
+    }
+
+    /** The cluster that marked the stores; empty if the owner reached none. */
+    String clusterId() {
+        return places.stream()
+                .map(WalPlace::recorded)
+                .filter(WalStore::isMarked)
+                .map(store -> store.mark().substring(0, Math.max(0, store.mark().lastIndexOf(':'))))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** The placement with the URIs that the tool uses. */
+    WalPlacement placement() {
+        return new WalPlacement(
+                version,
+                places.stream()
+                        .map(place -> new WalStore(
+                                place.client().uri(), place.recorded().mark()))
+                        .toList());
+    }
+
+    List<WalPlace> counting() {
+        return places.stream().filter(WalPlace::counts).toList();
+    }
+
+    /** Whether the owner had enough stores to acknowledge a slot. */
+    boolean wasWritable() {
+        return places.stream().filter(place -> place.recorded().isMarked()).count() >= requiredStores();
+    }
+
+    /** Whether so many stores count that every acknowledged slot must be in one of them. */
+    boolean hasEnoughStores() {
+        return !wasWritable() || counting().size() >= requiredStores();
+    }
+
+    private int requiredStores() {
+        return isExpress() ? WalPlacement.EXPRESS_QUORUM : 1;
+    }
+
+    boolean hasUnreachableStore() {
+        return places.stream().anyMatch(WalPlace::isUnreachable);
+    }
+
+    /** Why stores do not count, one clause each. */
+    List<String> problems() {
+        return places.stream().flatMap(place -> place.problem().stream()).toList();
+    }
+
+    String describeProblems() {
+        return String.join("; ", problems());
+    }
+
+    /** The end in the cluster's object store. Fails with CORRUPT if that object is damaged. */
+    OptionalLong notedEnd() {
+        return main.await(WalNotes.readEnd(main.writable(), brokerId, epoch));
+    }
+
+    /** The slots from {@code fromSlot} on that have an object, data or fence, in a place that counts. */
+    NavigableSet<Long> list(long fromSlot) {
+        return list(fromSlot, counting());
+    }
+
+    NavigableSet<Long> list(long fromSlot, List<WalPlace> stores) {
+        NavigableSet<Long> slots = new TreeSet<>();
+        stores.forEach(place -> place.client().request(this::listIn).ifPresent(slots::addAll));
+        if (isExpress()) {
+            slots.addAll(listIn(main));
+        }
+        return slots.tailSet(fromSlot, true);
+    }
+
+    private List<Long> listIn(OpenStore store) {
+        List<Long> slots = new ArrayList<>();
+        store.forEachPage(
+                ObjectKeys.walPrefix(brokerId, epoch),
+                page -> page.forEach(
+                        object -> ObjectKeys.slot(object.key()).ifPresent(slot -> slots.add(slot.number()))));
+        return slots;
+    }
+
+    /** Reads the slots from {@code fromSlot} on that the places that count hold. */
+    NavigableMap<Long, SlotCopies> readAll(ParallelReads reads, long fromSlot, boolean deep) {
+        return readAll(reads, list(fromSlot), counting(), deep);
+    }
+
+    NavigableMap<Long, SlotCopies> readAll(
+            ParallelReads reads, Collection<Long> slots, List<WalPlace> stores, boolean deep) {
+        NavigableMap<Long, SlotCopies> found = new TreeMap<>();
+        reads.forEach(
+                List.copyOf(slots), slot -> read(slot, stores, deep), copies -> found.put(copies.number(), copies));
+        return found;
+    }
+
+    /** Looks in every place, because a listing misses what was written after it. */
+    SlotCopies read(long slot, List<WalPlace> stores, boolean deep) {
+        List<SlotCopies.Copy> inStores = stores.stream()
+                .flatMap(place -> place.client().request(store -> copyIn(store, slot, deep)).stream())
+                .toList();
+        List<SlotCopies.Copy> inMain = isExpress() ? copyInMain(slot, deep) : List.of();
+        List<SlotCopies.Copy> all =
+                Stream.concat(inMain.stream(), inStores.stream()).toList();
+        return new SlotCopies(
+                slot,
+                all.stream().filter(PlacedWal::isData).findFirst().orElse(null),
+                (int) inStores.stream().filter(PlacedWal::isData).count(),
+                inMain.stream().anyMatch(PlacedWal::isData),
+                all.stream()
+                        .anyMatch(copy -> copy.verdict().findings().isEmpty()
+                                && copy.verdict().isFence()),
+                all.stream().flatMap(PlacedWal::damages).toList());
+    }
+
+    private List<SlotCopies.Copy> copyInMain(long slot, boolean deep) {
+        try {
+            return List.of(copyIn(main, slot, deep));
+        } catch (FreshetException e) {
+            if (e.kind() != ErrorKind.MISSING) {
+                throw e;
+            }
+            return List.of(); // deleted while it was read
+        }
+    }
+
+    private SlotCopies.Copy copyIn(OpenStore store, long slot, boolean deep) {
+        return new SlotCopies.Copy(store, ObjectVerdict.of(store, key(slot), ObjectVerdict.ANY_SIZE, deep));
+    }
+
+    private static boolean isData(SlotCopies.Copy copy) {
+        return copy.verdict().findings().isEmpty() && !copy.verdict().isFence();
+    }
+
+    private static Stream<Finding> damages(SlotCopies.Copy copy) {
+        return copy.verdict().findings().stream()
+                .filter(finding -> finding.kind() == Kind.DAMAGED)
+                .map(finding -> Finding.ofObject(
+                        Kind.DAMAGED,
+                        finding.key(),
+                        -1,
+                        finding.position(),
+                        "the copy in " + copy.store().describe() + ": " + finding.message()));
+    }
+
+    @Override
+    public String toString() {
+        return WalEpochs.describe(brokerId, epoch);
+    }
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.recovery;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalPlacement;
+import io.freshet.common.stream.WalState;
+import io.freshet.storage.format.SegmentTrailer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/**
+ * Predicts what a cluster that is restored from its mirror recovers of the WALs in other stores. Its brokers use the placements in
+ * the mirror, which can be older than those in the cluster's object store. Used by one thread.
+ */
+final class PlacedWalGaps {
+    private final PlacedWals placed;
+    private final ParallelReads reads;
+    private final List<SegmentTrailer> recovered = new ArrayList<>();
+    private final List<SegmentTrailer> unreferenced = new ArrayList<>();
+    private final List<String> losses = new ArrayList<>();
+    private final List<String> missingSlots = new ArrayList<>();
+    private long slots;
+
+    private PlacedWalGaps(PlacedWals placed, ParallelReads reads) {
+        this.placed = placed;
+        this.reads = reads;
+    }
+
+    /**
+     * @param slots the number of slots that the brokers recover
+     * @param recovered the segments in these slots
+     * @param unreferenced the segments in other slots
+     * @param losses WALs that cannot be read in full, one sentence each
+     * @param missingSlots where such WALs must be ended
+     */
+    record Result(
+            long slots,
+            List<SegmentTrailer> recovered,
+            List<SegmentTrailer> unreferenced,
+            List<String> losses,
+            List<String> missingSlots) {}
+
+    /**
+     * @param mirrored the WALs in the mirror
+     * @param isUploaded whether a WAL is sealed and the mirror has the uploads of all its records
+     */
+    static Result find(
+            PlacedWals placed, ParallelReads reads, List<WalState> mirrored, Predicate<WalState> isUploaded) {
+        PlacedWalGaps gaps = new PlacedWalGaps(placed, reads);
+        Map<PlacedWals.Name, WalPlacement> noted = new LinkedHashMap<>();
+        placed.names().forEach(name -> gaps.placement(name).ifPresent(placement -> noted.put(name, placement)));
+        List<PlacedWal> known = new ArrayList<>();
+        for (WalState state : mirrored) {
+            if (!state.placement().isMain()) {
+                PlacedWals.Name name = new PlacedWals.Name(state.brokerId(), state.brokerEpoch());
+                WalPlacement newest = Optional.ofNullable(noted.remove(name))
+                        .filter(placement ->
+                                placement.version() > state.placement().version())
+                        .orElse(state.placement());
+                PlacedWal current = placed.of(name, newest);
+                known.add(current);
+                if (!state.isFreed() && !isUploaded.test(state)) {
+                    gaps.checkMirrored(state, placed.of(name, state.placement()), current);
+                }
+            }
+        }
+        noted.forEach((name, placement) -> {
+            PlacedWal wal = placed.of(name, placement);
+            known.add(wal);
+            gaps.checkUnknown(wal);
+        });
+        placed.forEachStray(
+                reads,
+                known,
+                stray -> gaps.unreferenced.addAll(
+                        Objects.requireNonNull(stray.layout()).segments()));
+        return new Result(gaps.slots, gaps.recovered, gaps.unreferenced, gaps.losses, gaps.missingSlots);
+    }
+
+    private Optional<WalPlacement> placement(PlacedWals.Name name) {
+        try {
+            return placed.placement(name);
+        } catch (FreshetException e) {
+            if (e.kind() != ErrorKind.CORRUPT) {
+                throw e;
+            }
+            losses.add("possibly the records of the " + WalEpochs.describe(name.brokerId(), name.epoch()) + ": "
+                    + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** The mirror ends before this WAL was opened, or after it was retired. */
+    private void checkUnknown(PlacedWal wal) {
+        long end = wal.notedEnd().orElse(Long.MAX_VALUE);
+        wal.readAll(reads, 0, false).headMap(end).values().forEach(slot -> unreferenced.addAll(slot.trailers()));
+        if (!wal.hasEnoughStores() && end > 0) {
+            losses.add("any records in the " + wal + ", which is not in the mirror and cannot be checked: "
+                    + wal.describeProblems());
+        }
+    }
+
+    /** @param current {@code wal} with the newest marks */
+    private void checkMirrored(WalState state, PlacedWal wal, PlacedWal current) {
+        long start = state.startSlot();
+        OptionalLong end = state.isSealed() ? OptionalLong.of(state.sealedEndSlot()) : wal.notedEnd();
+        if (end.isPresent() && end.getAsLong() <= start) {
+            return;
+        }
+        NavigableMap<Long, SlotCopies> found =
+                wal.readAll(reads, start, false).headMap(end.orElse(Long.MAX_VALUE), false);
+        boolean hasNewerMarks = current.version() > wal.version();
+        if (end.isEmpty() && hasNewerMarks && current.wasWritable() && !(wal.wasWritable() && wal.hasEnoughStores())) {
+            losses.add("the records in the " + wal
+                    + ", because the mirror lacks the current marks of its stores. To keep them, first run"
+                    + " bin/freshet storage end-wal " + wal.key(start)
+                    + " --bucket URI --assume-stopped --accept-loss");
+            return;
+        }
+        long hole = start;
+        for (SlotCopies slot = found.get(hole); slot != null && slot.hasData(); slot = found.get(++hole)) {
+            slots++;
+            recovered.addAll(slot.trailers());
+        }
+        boolean hasHole = hole < end.orElse(SlotCopies.acknowledgedEnd(found.values()));
+        if (hasHole || (end.isEmpty() && !wal.hasEnoughStores())) {
+            found.tailMap(hole).values().forEach(slot -> unreferenced.addAll(slot.trailers()));
+            reportUnreadable(state, wal, hole);
+        }
+    }
+
+    private void reportUnreadable(WalState state, PlacedWal wal, long hole) {
+        String what = "any records in the " + wal + " from slot " + wal.key(hole) + " on";
+        if (wal.hasUnreachableStore()) {
+            losses.add(what + ", unless the brokers can reach its stores: " + wal.describeProblems());
+            return;
+        }
+        losses.add(what + (wal.problems().isEmpty() ? ", which is missing" : ": " + wal.describeProblems()));
+        if (!state.isSealed()) {
+            missingSlots.add(wal.key(wal.hasEnoughStores() ? hole : state.startSlot()));
+        }
+    }
+}
