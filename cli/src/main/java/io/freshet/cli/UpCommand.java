@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli;
 
+import io.freshet.broker.config.ExpressKeys;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.config.WalKeys;
@@ -19,6 +20,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -75,9 +78,10 @@ final class UpCommand implements Callable<Integer> {
             names = "--wal",
             paramLabel = "TYPE",
             description =
-                    "The write-ahead logs to run: block, s3 or both. With both, topics use the block WAL unless they"
+                    "The write-ahead logs to run: block, s3, both (block and s3) or express. With both, topics use the block WAL unless they"
                             + " set wal.lane. With s3, no local disk is needed: an empty data directory is restored"
-                            + " from the bucket.")
+                            + " from the bucket. With express, topics use the express WAL unless they set wal.lane=s3; its"
+                            + " stores are three local directories, or those in --override wal.express.uris=….")
     @Nullable
     WalChoice wal;
 
@@ -87,6 +91,14 @@ final class UpCommand implements Callable<Integer> {
         block(Map.of(WalKeys.WAL_LANES, WalKeys.BLOCK, WalKeys.WAL_LANE, WalKeys.BLOCK)),
         /** The object store, which mirrors the metadata too. */
         s3(Map.of(WalKeys.WAL_LANES, WalKeys.S3, WalKeys.WAL_LANE, WalKeys.S3, FreshetKeys.METADATA_MIRROR, "sync")),
+        /** Three stores, with the S3 WAL as the fallback during an outage of two. */
+        express(Map.of(
+                WalKeys.WAL_LANES,
+                WalKeys.EXPRESS + "," + WalKeys.S3,
+                WalKeys.WAL_LANE,
+                WalKeys.EXPRESS,
+                FreshetKeys.METADATA_MIRROR,
+                "sync")),
         /** Both; topics choose. */
         both(Map.of(WalKeys.WAL_LANES, WalKeys.BLOCK + "," + WalKeys.S3, WalKeys.WAL_LANE, WalKeys.BLOCK));
 
@@ -212,8 +224,22 @@ final class UpCommand implements Callable<Integer> {
         if (wal != null) {
             values.putAll(wal.settings);
         }
+        if (wal == WalChoice.express) {
+            values.put(ExpressKeys.URIS, localExpressStores());
+        }
         values.putAll(overrides);
         return values;
+    }
+
+    private String localExpressStores() {
+        Path home = data.toAbsolutePath().normalize();
+        return Stream.of("express-a", "express-b", "express-c")
+                .map(name -> home.resolve(name)
+                        .toUri()
+                        .toString()
+                        .replaceFirst("/$", "")
+                        .replace(",", "%2C"))
+                .collect(Collectors.joining(","));
     }
 
     /** The configuration of one broker and voter with everything in {@code data}. */
@@ -237,7 +263,10 @@ final class UpCommand implements Callable<Integer> {
             described.add("block: " + config.walPath());
         }
         if (lanes.runs(WalKeys.S3)) {
-            described.add("s3: in the object store");
+            described.add("s3: " + lanes.uris().s3().stream().findFirst().orElse("in the object store"));
+        }
+        if (lanes.runs(WalKeys.EXPRESS)) {
+            described.add("express: " + String.join(" ", lanes.uris().express()));
         }
         String defaultLane = lanes.lanes().size() > 1 ? " (topics use " + lanes.defaultLane() + " by default)" : "";
         return String.join(", ", described) + defaultLane;
@@ -249,7 +278,7 @@ final class UpCommand implements Callable<Integer> {
         if (isInStore && config.isStoreInDataDirectory()) {
             out.println("  NOTE            the object store is in the data directory " + config.dataDirectory()
                     + ": deleting that directory loses all data. Use --bucket to store the data off this disk.");
-        } else if (isInStore) {
+        } else if (isInStore && config.wal().uris().all().isEmpty()) {
             out.println("  NOTE            all data is in the object store: " + config.dataDirectory()
                     + " can be deleted while the server is stopped, and is restored on the next start.");
         }

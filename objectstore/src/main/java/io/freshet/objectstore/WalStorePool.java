@@ -54,10 +54,10 @@ public final class WalStorePool implements AutoCloseable {
      * configured store is also recognized by its bucket and prefix if no other has the same. The store's mark reveals a wrong match.
      */
     public synchronized String resolve(String uri) {
-        return configured.contains(uri) ? uri : resolved.computeIfAbsent(uri, this::match);
+        return configured.contains(uri) ? uri : resolved.computeIfAbsent(uri, other -> match(configured, other));
     }
 
-    private String match(String uri) {
+    static String match(List<String> configured, String uri) {
         StoreAddress wanted = ObjectStores.address(uri);
         List<String> alike = configured.stream()
                 .filter(own -> ObjectStores.address(own).location().equals(wanted.location()))

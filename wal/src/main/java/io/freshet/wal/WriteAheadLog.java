@@ -65,6 +65,19 @@ public interface WriteAheadLog extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * Why entries wait for stores that are separate from the cluster's object store, if they do. An upload can then make them durable
+     * instead. A log that reports outages must implement {@link #execute}.
+     */
+    default Optional<FreshetException> outage() {
+        return Optional.empty();
+    }
+
+    /** Runs a short task where the callbacks of entries run, and never at the same time as one. */
+    default void execute(Runnable task) {
+        throw new UnsupportedOperationException("This WAL has no outages");
+    }
+
     /** Stops after the entries handed over so far are durable or failed. */
     @Override
     void close();

@@ -36,6 +36,7 @@ public final class Membership implements AutoCloseable {
     private final Scheduler scheduler;
     private final Lease lease;
     private final CompletableFuture<Void> unfenced = new CompletableFuture<>();
+    private final CompletableFuture<Long> sessionTimeoutMs = new CompletableFuture<>();
     private final CompletableFuture<Void> relieved = new CompletableFuture<>();
     private final CompletableFuture<Over> over = new CompletableFuture<>();
     private long brokerEpoch = -1;
@@ -97,6 +98,11 @@ public final class Membership implements AutoCloseable {
         return unfenced.copy();
     }
 
+    /** The controller's session timeout, from its first response. Fails when the membership ends before that. */
+    public CompletableFuture<Long> sessionTimeoutMs() {
+        return sessionTimeoutMs.copy();
+    }
+
     /** The broker wants to stop; completes when it leads nothing any more, or nobody could take what it leads. */
     public CompletableFuture<Void> leave() {
         synchronized (this) {
@@ -145,6 +151,7 @@ public final class Membership implements AutoCloseable {
     }
 
     private void answered(BrokerHeartbeat heartbeat, HeartbeatAnswer answer, long sentAtNs) {
+        sessionTimeoutMs.complete(answer.sessionTimeoutMs());
         if (answer.isOver()) {
             end(new Over(
                     new FreshetException(
@@ -205,6 +212,7 @@ public final class Membership implements AutoCloseable {
         stopBeating();
         over.complete(why);
         unfenced.completeExceptionally(why.reason);
+        sessionTimeoutMs.completeExceptionally(why.reason);
         relieved.complete(null);
     }
 
@@ -250,6 +258,7 @@ public final class Membership implements AutoCloseable {
         stopBeating();
         FreshetException closed = new FreshetException(ErrorKind.UNAVAILABLE, "This broker is shutting down");
         unfenced.completeExceptionally(closed);
+        sessionTimeoutMs.completeExceptionally(closed);
         relieved.complete(null);
     }
 }

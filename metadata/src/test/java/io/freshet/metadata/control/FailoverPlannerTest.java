@@ -65,8 +65,15 @@ class FailoverPlannerTest {
             boolean isServing = !isGone && random.nextInt(5) > 0;
             boolean isStopping = isServing && random.nextInt(6) == 0;
             boolean isLeaving = isStopping || (isServing && random.nextInt(6) == 0);
-            List<List<String>> lanes =
-                    List.of(List.of("s3"), List.of("block"), List.of("block", "s3"), List.of("s3", "block"), List.of());
+            List<List<String>> lanes = List.of(
+                    List.of("s3"),
+                    List.of("block"),
+                    List.of("block", "s3"),
+                    List.of("s3", "block"),
+                    List.of(),
+                    List.of("express", "s3"),
+                    List.of("block", "express"),
+                    List.of("express", "block"));
             return new Standing(
                     id,
                     null,
@@ -86,7 +93,7 @@ class FailoverPlannerTest {
                         .setResourceType((byte) 2)
                         .setResourceName(name)
                         .setName("wal.lane")
-                        .setValue(random.nextBoolean() ? "s3" : "block"));
+                        .setValue(List.of("s3", "block", "express").get(random.nextInt(3))));
             }
             if (random.nextInt(5) == 0) {
                 laneChanges.add(id);
@@ -153,8 +160,9 @@ class FailoverPlannerTest {
                     .configProperties(new org.apache.kafka.common.config.ConfigResource(
                             org.apache.kafka.common.config.ConfigResource.Type.TOPIC, topic))
                     .getProperty("wal.lane", lanes.get(0));
-            boolean isShared =
-                    lanes.contains(named) ? named.equals("s3") : lanes.get(0).equals("s3");
+            boolean isShared = lanes.contains(named)
+                    ? !named.equals("block")
+                    : !lanes.get(0).equals("block");
             return isShared && !laneChanges.contains(id);
         }
     }

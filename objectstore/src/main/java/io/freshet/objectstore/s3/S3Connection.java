@@ -40,7 +40,11 @@ final class S3Connection implements AutoCloseable {
     private final EventLoopGroup eventLoops;
     private final AwsCredentialsProvider credentials;
 
-    private S3Connection(S3AsyncClient client, EventLoopGroup eventLoops, AwsCredentialsProvider credentials) {
+    private final boolean usesSessions;
+
+    private S3Connection(
+            S3AsyncClient client, EventLoopGroup eventLoops, AwsCredentialsProvider credentials, boolean usesSessions) {
+        this.usesSessions = usesSessions;
         this.client = client;
         this.eventLoops = eventLoops;
         this.credentials = credentials;
@@ -52,6 +56,11 @@ final class S3Connection implements AutoCloseable {
 
     /** Builds and signs a request on this connection's threads, so that a fetch of many partitions does not stall its event loop. */
     <T> CompletableFuture<T> send(Function<S3AsyncClient, CompletableFuture<T>> request) {
+        if (usesSessions) {
+            // The SDK blocks the caller until CreateSession responds, which an event loop cannot do while it is the
+            // caller.
+            return request.apply(client);
+        }
         try {
             return CompletableFuture.supplyAsync(() -> request.apply(client), eventLoops)
                     .thenCompose(response -> response);
@@ -67,7 +76,8 @@ final class S3Connection implements AutoCloseable {
         try {
             S3AsyncClient client =
                     builder(settings, ownedCredentials, eventLoops).build();
-            return new S3Connection(client, eventLoops, ownedCredentials);
+            return new S3Connection(
+                    client, eventLoops, ownedCredentials, settings.address().isDirectoryBucket());
         } catch (SdkException e) {
             stop(eventLoops);
             throw new FreshetException(

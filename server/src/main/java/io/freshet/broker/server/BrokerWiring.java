@@ -169,7 +169,7 @@ final class BrokerWiring {
                 .start(opened);
         opened.add("features", features).onServing();
         watchForFailures(quorum, registration, wal);
-        StoreReach reach = new StoreReach(quorum.store, config.nodeId(), runtime, wal);
+        StoreReach reach = new StoreReach(quorum.walStores, config, runtime, wal);
         BooleanSupplier hasLeft =
                 new IsolationWiring(context, reach, registration.membership, network, endOfService).start(opened);
         Gauge.builder("freshet.membership.isolated", () -> hasLeft.getAsBoolean() ? 1 : 0)
@@ -254,10 +254,11 @@ final class BrokerWiring {
                         config.wal(),
                         wal::blockWal,
                         runtime.scheduler()));
-        TakeoverWiring takeover = new TakeoverWiring(config, runtime, quorum.walStores, quorum.node, opened);
+        WalStores walStores = withControllersLease(quorum.walStores, registration.membership);
+        TakeoverWiring takeover = new TakeoverWiring(config, runtime, walStores, quorum.node, opened);
         StreamStorage streams = storageWiring.openStreams(
                 quorum.store,
-                wal.lanes(quorum.walStores, blockWal, new QuorumWalRegistry(quorum.node), brokerEpoch, opened),
+                wal.lanes(walStores, blockWal, new QuorumWalRegistry(quorum.node), brokerEpoch, opened),
                 takeover.sealedWals(),
                 new QuorumMetadata(quorum.node),
                 brokerEpoch,
@@ -266,6 +267,14 @@ final class BrokerWiring {
         new CompactionWiring(config, runtime).start(quorum.walStores, quorum.node, streams, brokerEpoch, opened);
         opened.add("last upload", () -> lastUpload.await(streams, registration.membership.lease(), runtime.clock()));
         return streams;
+    }
+
+    /** Leases are granted by the controller, whose session timeout may exceed the one in this broker's configuration. */
+    private static WalStores withControllersLease(WalStores stores, Membership membership) {
+        long sessionMs = Waiting.on(
+                "The broker's first heartbeat", MetadataWiring.QUORUM_TIMEOUT, membership.sessionTimeoutMs());
+        return new WalStores(
+                stores.main(), stores.opener(), stores.clusterId(), Math.max(sessionMs, stores.ownerLeaseMs()));
     }
 
     private boolean routesByZone(MetadataImage image) {

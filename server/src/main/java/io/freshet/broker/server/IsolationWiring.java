@@ -5,6 +5,7 @@ import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.membership.Membership;
+import io.freshet.broker.peers.Peers;
 import io.freshet.broker.peers.Question;
 import io.freshet.common.runtime.Threads;
 import io.freshet.protocol.KafkaServer;
@@ -28,10 +29,20 @@ record IsolationWiring(
 
     private static final Logger LOG = LoggerFactory.getLogger(IsolationWiring.class);
     private static final String QUESTION = "reaches-store";
+    private static final String WAL_QUESTION = "reaches-wal-stores";
+
+    /** The WAL stores that a broker can write to, provided that it can write to the object store too. */
+    record WalStoresReached(List<String> locations) {}
 
     /** Returns a check of whether the broker has given up its partitions. */
     BooleanSupplier start(OpenedParts opened) {
         context.endpoints().questions().add(QUESTION, question -> reach.probe().thenApply(Object.class::cast));
+        context.endpoints()
+                .questions()
+                .add(
+                        WAL_QUESTION,
+                        question -> reach.probe()
+                                .thenApply(isReached -> new WalStoresReached(isReached ? walLocations() : List.of())));
         long timeoutMs = context.config().kafka().getLong(FreshetKeys.STORAGE_ISOLATION_TIMEOUT_MS);
         if (timeoutMs < 0) {
             return () -> false;
@@ -73,21 +84,27 @@ record IsolationWiring(
     /** A broker that does not respond, or whose version does not know the question, counts as not reaching the store. */
     @Override
     public CompletableFuture<Boolean> anotherReachesStore() {
-        CompletableFuture<Boolean> any = new CompletableFuture<>();
-        CompletableFuture<?>[] asked = others().stream()
-                .map(id -> context.cluster()
-                        .peers()
-                        .ask(id, Question.about(QUESTION), Boolean.class)
-                        .thenApply(isReached -> isReached && any.complete(true)))
-                .toArray(CompletableFuture[]::new);
-        CompletableFuture.allOf(asked).whenComplete((done, error) -> any.complete(false));
-        return any;
+        return WriteProbe.atLeast(1, others().stream().map(this::ask).toList());
+    }
+
+    /** Only a broker that can write to the same WAL stores could take over. */
+    private CompletableFuture<Boolean> ask(int brokerId) {
+        List<String> own = walLocations();
+        Peers peers = context.cluster().peers();
+        return own.isEmpty()
+                ? peers.ask(brokerId, Question.about(QUESTION), Boolean.class)
+                : peers.ask(brokerId, Question.about(WAL_QUESTION), WalStoresReached.class)
+                        .thenApply(reached -> reached.locations().containsAll(own));
+    }
+
+    private List<String> walLocations() {
+        return StoreReach.walLocations(context.config().wal());
     }
 
     @Override
     public void leave() {
         LOG.error(
-                "Broker {} cannot reach the object store, but other brokers can. Ending its session so that they take over its"
+                "Broker {} cannot reach the object store or its WAL stores, but other brokers can. Ending its session so that they take over its"
                         + " partitions; it rejoins automatically. Check this node's network and credentials",
                 context.config().nodeId());
         endOfService.suspend();

@@ -3,9 +3,11 @@ package io.freshet.broker.server;
 
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
+import io.freshet.common.stream.ObjectKeys;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStores;
@@ -71,11 +73,23 @@ final class StorageWiring {
                     && owner.said().get().clusterId().equals(MetadataFormat.clusterId(config.metadataDirectory()));
             if (isOurs) {
                 prove(store);
+            } else {
+                requireNoWalStore(store);
             }
             return new OpenedStore(store, owner, isOurs);
         } catch (RuntimeException e) {
             store.close();
             throw e;
+        }
+    }
+
+    private static void requireNoWalStore(ObjectStore store) {
+        if (Waiting.on(checkOf(store), PROBE_TIMEOUT, store.stat(ObjectKeys.WAL_STORE_MARK))
+                .isPresent()) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "The object store " + store.describe() + " is a WAL store: it contains " + ObjectKeys.WAL_STORE_MARK
+                            + ". Set " + FreshetKeys.STORAGE_URI + " to a separate bucket, prefix or directory.");
         }
     }
 

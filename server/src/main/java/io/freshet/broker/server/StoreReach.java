@@ -1,62 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.server;
 
-import io.freshet.common.FreshetException;
-import io.freshet.objectstore.ObjectStore;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.config.WalSettings;
+import io.freshet.common.stream.WalPlacement;
+import io.freshet.objectstore.ObjectStores;
 import io.freshet.wal.s3.S3Wal;
+import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Counter;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Checks whether this broker can use the object store, from its request metrics and by probing. Thread-safe; never blocks. */
+/** Checks whether this broker can use the object store and its WAL stores, from its request metrics and by probing. Thread-safe; never blocks. */
 final class StoreReach {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreReach.class);
-    private static final long PROBE_TIMEOUT_MS = 3_000;
-
-    private final ObjectStore store;
-    private final String key;
+    private final WriteProbe main;
+    private final List<WriteProbe> s3;
+    private final List<WriteProbe> express;
     private final Runtime runtime;
     private final WalWiring wal;
 
-    private CompletableFuture<Boolean> probe = CompletableFuture.completedFuture(true);
     private Sample previous;
 
     private record Sample(long walEndSlot, boolean isWalWaiting, double succeeded, double failed) {}
 
-    StoreReach(ObjectStore store, int brokerId, Runtime runtime, WalWiring wal) {
-        this.store = store;
-        this.key = "probe/broker-" + brokerId;
+    StoreReach(WalStores stores, ServerConfig config, Runtime runtime, WalWiring wal) {
+        Function<String, WriteProbe> probeOf =
+                uri -> new WriteProbe(stores.open(uri), config.nodeId(), runtime.scheduler());
+        this.main = new WriteProbe(stores.main(), config.nodeId(), runtime.scheduler());
+        this.s3 = config.wal().urisOf(WalKeys.S3).stream().map(probeOf).toList();
+        this.express =
+                config.wal().urisOf(WalKeys.EXPRESS).stream().map(probeOf).toList();
         this.runtime = runtime;
         this.wal = wal;
         this.previous = sample();
     }
 
-    /** Whether a small object can be written in time. Concurrent callers share one probe. Never fails. */
-    synchronized CompletableFuture<Boolean> probe() {
-        if (probe.isDone()) {
-            CompletableFuture<Boolean> result = new CompletableFuture<>();
-            probe = result;
-            runtime.scheduler()
-                    .schedule(PROBE_TIMEOUT_MS, () -> fail(result, "no response within " + PROBE_TIMEOUT_MS + " ms"));
-            store.put(key, List.of(ByteBuffer.allocate(1))).whenComplete((written, error) -> {
-                if (error == null) {
-                    result.complete(true);
-                    store.delete(List.of(key));
-                } else {
-                    fail(result, String.valueOf(FreshetException.of(error).getMessage()));
-                }
-            });
+    /** Whether the object store, the store of the S3 WAL and two stores of the express WAL accept writes in time. Never fails. */
+    CompletableFuture<Boolean> probe() {
+        List<CompletableFuture<Boolean>> results = new ArrayList<>(List.of(main.run()));
+        s3.forEach(store -> results.add(store.run()));
+        if (!express.isEmpty()) {
+            results.add(WriteProbe.atLeast(
+                    WalPlacement.EXPRESS_QUORUM,
+                    express.stream().map(WriteProbe::run).toList()));
         }
-        return probe.copy();
+        return WriteProbe.atLeast(results.size(), results);
     }
 
-    private void fail(CompletableFuture<Boolean> result, String reason) {
-        if (result.complete(false)) {
-            LOG.warn("Failed to write {} to check the object store: {}", key, reason);
-        }
+    /** The WAL stores that {@link #probe} checks, without the endpoints, which may differ between brokers. */
+    static List<String> walLocations(WalSettings settings) {
+        return Stream.of(WalKeys.S3, WalKeys.EXPRESS)
+                .flatMap(lane -> settings.urisOf(lane).stream())
+                .map(uri -> ObjectStores.address(uri).location())
+                .sorted()
+                .toList();
     }
 
     /** Compares with the previous call. Successful reads are no progress while the WAL waits. */
@@ -64,10 +65,14 @@ final class StoreReach {
         Sample before = previous;
         Sample now = sample();
         previous = now;
-        if (now.walEndSlot > before.walEndSlot) {
+        if (Stream.of(wal.s3Wal(), wal.expressWal())
+                .anyMatch(own -> own != null && own.outage().isPresent())) {
+            return StoreIsolation.Traffic.FAILING;
+        }
+        if (now.walEndSlot > before.walEndSlot && s3.isEmpty()) {
             return StoreIsolation.Traffic.PROGRESSING;
         }
-        if (now.isWalWaiting && before.isWalWaiting) {
+        if (now.isWalWaiting && before.isWalWaiting && now.walEndSlot == before.walEndSlot) {
             return StoreIsolation.Traffic.FAILING;
         }
         if (now.succeeded > before.succeeded) {
@@ -92,7 +97,7 @@ final class StoreReach {
                 runtime.meters().find("freshet.objectstore.retries").counters()) {
             failed += retries.count();
         }
-        S3Wal s3 = wal.s3Wal();
-        return new Sample(s3 == null ? 0 : s3.endLsn(), s3 != null && s3.pendingBytes() > 0, succeeded, failed);
+        S3Wal own = wal.s3Wal();
+        return new Sample(own == null ? 0 : own.endLsn(), own != null && own.pendingBytes() > 0, succeeded, failed);
     }
 }

@@ -50,6 +50,11 @@ final class HandOver {
         return false;
     }
 
+    /** Whether the stream's oldest entry that is not durable has been handed over. The caller holds the lock. */
+    boolean isHandedOver(TailEntry oldest) {
+        return unanswered.get() > 0 && !oldest.equals(held.peek());
+    }
+
     /** The lane refused an entry that was to be handed over directly. */
     void takenBack() {
         unanswered.decrementAndGet();

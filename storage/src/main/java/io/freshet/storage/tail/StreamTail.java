@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * {@code start ≤ committed ≤ planned ≤ durable ≤ end}. One per stream and process; it outlives its handles, so that a
  * stream that is opened again under a newer leader epoch keeps its acknowledged, not yet uploaded tail.
  *
+ * <p>During an outage of a lane, the planned end may pass the durable end.
+ *
  * <p>Writers: the owner appends (its lock excludes others), the thread of the one WAL lane that has entries of the stream in
  * flight moves the durable end, the uploader moves the planned and committed ends. Entries and the planned end are guarded by
  * this object's lock, which is held for memory operations only; the offsets are volatile and may be read by any thread.
@@ -332,6 +334,36 @@ public final class StreamTail {
         return reached;
     }
 
+    /** Whether the stream's appends wait for a lane that has an outage. */
+    public boolean waitsForOutage() {
+        return stalledEntry() != null;
+    }
+
+    private synchronized @Nullable TailEntry stalledEntry() {
+        int index = entries.indexEndingAfter(durableEndOffset);
+        TailEntry oldest = index < entries.count() ? entries.get(index) : null;
+        return oldest != null
+                        && oldest.baseOffset() == durableEndOffset
+                        && handOver.isHandedOver(oldest)
+                        && oldest.lane().hasOutage()
+                ? oldest
+                : null;
+    }
+
+    /** The quorum has committed the stream up to {@code offset}: appends below it that wait for an outage are acknowledged. */
+    public void acknowledgeUploaded(long offset) {
+        TailEntry first = stalledEntry();
+        if (first == null) {
+            return;
+        }
+        first.lane().wal().execute(() -> {
+            TailEntry next;
+            while ((next = stalledEntry()) != null && next.isOnLaneOf(first) && next.endOffset() <= offset) {
+                next.onUploaded();
+            }
+        });
+    }
+
     // ---- recovery
 
     /** Adds a record found in the WAL lane of index {@code lane}; it must follow the end. Takes over the reference on the bytes. */
@@ -417,11 +449,16 @@ public final class StreamTail {
      * Takes the run from the planned end to {@code toOffset}, which must be an append's end; all of it must be durable.
      * Empty if there is nothing, or the run does not exist any more.
      */
-    public synchronized Optional<TailRun> plan(long toOffset) {
+    public Optional<TailRun> plan(long toOffset) {
+        return plan(toOffset, false);
+    }
+
+    /** @param takesWaiting whether the run may include appends that are not durable; see {@link #acknowledgeUploaded} */
+    public synchronized Optional<TailRun> plan(long toOffset, boolean takesWaiting) {
         int first = entries.indexEndingAfter(plannedEndOffset);
         int end = entries.indexEndingAfter(toOffset);
         if (end <= first
-                || toOffset > durableEndOffset
+                || (toOffset > durableEndOffset && !takesWaiting)
                 || entries.get(end - 1).endOffset() != toOffset
                 || entries.get(first).baseOffset() != plannedEndOffset) {
             return Optional.empty();

@@ -32,6 +32,7 @@ final class TailEntry implements WalEntry {
     private final SharedBytes bytes;
     private @Nullable StreamAppend append;
     private long lsn = -1;
+    private boolean isUploaded;
 
     /** Takes its own two references on the append's bytes, or on a copy of them. */
     TailEntry(StreamTail tail, WalLane lane, int leaderEpoch, StreamAppend append) {
@@ -126,7 +127,7 @@ final class TailEntry implements WalEntry {
         return bytes instanceof TailSlabs.Piece ? OVERHEAD_BYTES : OVERHEAD_BYTES + HANDLE_BYTES;
     }
 
-    /** Place in the WAL; −1 until durable. */
+    /** Place in the WAL; −1 until durable, and if an upload made it durable instead. */
     long lsn() {
         return lsn;
     }
@@ -162,6 +163,10 @@ final class TailEntry implements WalEntry {
 
     @Override
     public void onDurable(long durableLsn) {
+        if (isUploaded) {
+            releaseUploaded();
+            return;
+        }
         lsn = durableLsn;
         StreamAppend waiting = append;
         append = null;
@@ -174,6 +179,24 @@ final class TailEntry implements WalEntry {
         tail.answered();
     }
 
+    /** The entry was committed while it waited for the WAL, whose response no longer matters. Called by the WAL lane's thread. */
+    void onUploaded() {
+        isUploaded = true;
+        lane().uploaded();
+        StreamAppend waiting = append;
+        append = null;
+        boolean isKept = tail.durable(this);
+        if (waiting != null) {
+            waiting.completed(isKept ? null : forgotten());
+        }
+        tail.answered();
+    }
+
+    private void releaseUploaded() {
+        lane().uploadedAnswered(this);
+        bytes.release();
+    }
+
     private FreshetException forgotten() {
         return new FreshetException(
                 ErrorKind.FENCED,
@@ -183,6 +206,10 @@ final class TailEntry implements WalEntry {
 
     @Override
     public void onFailed(FreshetException cause) {
+        if (isUploaded) {
+            releaseUploaded();
+            return;
+        }
         tail.failed(this, cause);
         end(cause);
         tail.answered();

@@ -7,7 +7,9 @@ import io.freshet.storage.StorageParts;
 import io.freshet.storage.StorageParts.WalReopener;
 import io.freshet.wal.WriteAheadLog;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One of this broker's WAL lanes and the room that uncommitted appends may take: in the lane, and in the memory that all lanes
@@ -18,6 +20,9 @@ public final class WalLane {
     /** Share of the lane that may be in use before appends are refused; the rest absorbs padding and ring wrap. */
     private static final double WAL_LIMIT = 0.85;
 
+    /** Appends wait through a shorter outage of the WAL's stores. */
+    private static final long OUTAGE_AFTER_NANOS = 1_000_000_000L;
+
     private final int index;
     private final String name;
     private final Optional<WalReopener> reopener;
@@ -26,7 +31,12 @@ public final class WalLane {
     /** Entries admitted and not answered yet. */
     private final AtomicLong inFlightCount = new AtomicLong();
 
+    /** Those of them that an upload has made durable instead. */
+    private final AtomicLong uploadedCount = new AtomicLong();
+
     private volatile WriteAheadLog wal;
+    private volatile @Nullable FreshetException outage;
+    private OptionalLong stalledSinceNanos = OptionalLong.empty();
     private boolean isClosed;
 
     /**
@@ -56,6 +66,31 @@ public final class WalLane {
     /** Why the lane takes no appends, if its WAL has failed. */
     public Optional<FreshetException> failure() {
         return wal.failure();
+    }
+
+    /** Notices when an outage of the WAL's stores begins and ends. Called several times a second, by one thread at a time. */
+    public void watch(long nowNanos) {
+        Optional<FreshetException> stall = wal.outage();
+        if (stall.isEmpty()) {
+            stalledSinceNanos = OptionalLong.empty();
+            if (uploadedCount.get() == 0) {
+                outage = null;
+            }
+        } else if (stalledSinceNanos.isEmpty()) {
+            stalledSinceNanos = OptionalLong.of(nowNanos);
+        } else if (nowNanos - stalledSinceNanos.getAsLong() >= OUTAGE_AFTER_NANOS) {
+            outage = stall.get();
+        }
+    }
+
+    /** During an outage new appends are rejected, and uploads do not wait for the lane. */
+    boolean hasOutage() {
+        return outage != null;
+    }
+
+    /** Whether the lane has an outage, and records that have not been uploaded. */
+    public boolean needsUpload() {
+        return hasOutage() && (inFlightCount.get() > uploadedCount.get() || wal.endLsn() > wal.startLsn());
     }
 
     /** How to replace the WAL after a failure, if that is possible. */
@@ -131,6 +166,14 @@ public final class WalLane {
                             + cause.getMessage(),
                     cause);
         }
+        FreshetException stall = outage;
+        if (stall != null) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE,
+                    "Stream " + streamId + " does not accept appends until the stores of WAL lane " + name
+                            + " are available, or its topic uses another lane: " + stall.getMessage(),
+                    stall);
+        }
     }
 
     /**
@@ -168,6 +211,17 @@ public final class WalLane {
     void durable(TailEntry entry) {
         inFlightBytes.addAndGet(-entry.accountedBytes());
         inFlightCount.decrementAndGet();
+    }
+
+    /** An upload has made an entry durable that the WAL still holds. */
+    void uploaded() {
+        uploadedCount.incrementAndGet();
+    }
+
+    /** The WAL has responded to such an entry. */
+    void uploadedAnswered(TailEntry entry) {
+        durable(entry);
+        uploadedCount.decrementAndGet();
     }
 
     void failed(TailEntry entry) {

@@ -167,7 +167,26 @@ final class ObjectUpload {
                         "commit object " + commit.get().objectId(),
                         error -> error.kind() == ErrorKind.FENCED,
                         this::commitOnce)
-                .thenAcceptAsync(this::committed, parts.storage().executor());
+                .thenComposeAsync(this::acknowledged, parts.storage().executor());
+    }
+
+    /** A tail learns of the commit when its appends are durable, which they already are unless a lane has an outage. */
+    private CompletableFuture<Void> acknowledged(Set<Long> refused) {
+        List<SegmentRun> accepted = runs.stream()
+                .filter(run -> !refused.contains(run.tail().streamId()) || wasCommittedBefore(run))
+                .toList();
+        CompletableFuture<Void> durable =
+                WaitingAppends.acknowledge(accepted, parts.storage().scheduler());
+        return durable.isDone()
+                ? durable.thenRun(() -> committed(refused))
+                : durable.thenRunAsync(() -> committed(refused), parts.storage().executor());
+    }
+
+    private boolean wasCommittedBefore(SegmentRun run) {
+        return parts.storage().metadata().stream(run.tail().streamId())
+                .filter(state -> state.leaderEpoch() == run.leaderEpoch()
+                        && state.endOffset() >= run.run().endOffset())
+                .isPresent();
     }
 
     private void committed(Set<Long> refused) {

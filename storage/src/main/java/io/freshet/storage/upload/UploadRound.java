@@ -32,6 +32,8 @@ final class UploadRound {
 
     private final UploadParts parts;
     private final Runnable leftOver;
+    private volatile List<Candidate> sealed = List.of();
+    private volatile boolean takesWaiting;
 
     /** @param leftOver called for each stream that has data which this round could not take */
     UploadRound(UploadParts parts, Runnable leftOver) {
@@ -45,10 +47,22 @@ final class UploadRound {
         for (StreamTail tail : parts.tails().all()) {
             seal(tail).ifPresent(candidates::add);
         }
+        sealed = candidates;
+        skipOutages();
         CompletableFuture<?>[] waits =
                 candidates.stream().map(Candidate::durable).toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(waits)
                 .thenApplyAsync(nothing -> take(candidates), parts.storage().executor());
+    }
+
+    /** Stops waiting for lanes that have an outage. Their appends are uploaded as they are, since the owners' states include them. */
+    void skipOutages() {
+        for (Candidate candidate : sealed) {
+            if (!candidate.durable().isDone() && candidate.tail().waitsForOutage()) {
+                takesWaiting = true;
+                candidate.durable().complete(true);
+            }
+        }
     }
 
     private Optional<Candidate> seal(StreamTail tail) {
@@ -77,6 +91,7 @@ final class UploadRound {
     }
 
     private List<SegmentRun> take(List<Candidate> candidates) {
+        sealed = List.of();
         List<SegmentRun> runs = new ArrayList<>();
         for (Candidate candidate : candidates) {
             StreamTail tail = candidate.tail();
@@ -84,7 +99,7 @@ final class UploadRound {
                 leftOver.run();
                 continue;
             }
-            Optional<TailRun> run = tail.plan(candidate.checkpoint().endOffset());
+            Optional<TailRun> run = tail.plan(candidate.checkpoint().endOffset(), takesWaiting);
             if (run.isPresent()) {
                 runs.add(new SegmentRun(tail, candidate.leaderEpoch(), run.get(), candidate.checkpoint()));
             } else {

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class Uploader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Uploader.class);
     private static final long TICK_MS = 200;
+    private static final long OUTAGE_AGE_MS = 1_000;
     /** Share of the room for uncommitted bytes in use from which on uploads do not wait for size or age. */
     private static final double LOW_SPACE = 0.5;
     /** Share from which on even a few bytes are uploaded: small appends take more of the WAL than their bytes. */
@@ -47,6 +48,7 @@ public final class Uploader implements AutoCloseable {
     private volatile long trimmedAtEnds;
 
     private volatile int freeRounds;
+    private volatile @Nullable UploadRound newestRound;
 
     private boolean preparing;
     private List<CompletableFuture<Void>> wished = new ArrayList<>();
@@ -101,6 +103,12 @@ public final class Uploader implements AutoCloseable {
     }
 
     private void tick() {
+        long nowNanos = parts.storage().clock().nanoTime();
+        parts.lanes().all().forEach(lane -> lane.watch(nowNanos));
+        UploadRound round = newestRound;
+        if (round != null) {
+            round.skipOutages();
+        }
         trimIfIdle();
         kick();
     }
@@ -151,7 +159,9 @@ public final class Uploader implements AutoCloseable {
             pendingBytes.set(0);
         }
         long startNanos = parts.storage().clock().nanoTime();
-        CompletableFuture<List<SegmentRun>> taken = new UploadRound(parts, () -> pending(1)).takeRuns();
+        UploadRound round = new UploadRound(parts, () -> pending(1));
+        newestRound = round;
+        CompletableFuture<List<SegmentRun>> taken = round.takeRuns();
         if (!answered.isEmpty()) {
             parts.lanes().all().forEach(lane -> lane.wal().hurry()); // somebody waits until the runs are durable
         }
@@ -184,7 +194,8 @@ public final class Uploader implements AutoCloseable {
     private long maxAgeMs() {
         long ageMs = parts.config().uploadAgeMs();
         for (WalLane lane : parts.lanes().all()) {
-            ageMs = Math.min(ageMs, lane.wal().maxUploadAgeMs());
+            ageMs = Math.min(
+                    ageMs, lane.needsUpload() ? OUTAGE_AGE_MS : lane.wal().maxUploadAgeMs());
         }
         return ageMs;
     }

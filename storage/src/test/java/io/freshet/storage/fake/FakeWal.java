@@ -59,6 +59,7 @@ public final class FakeWal implements WriteAheadLog {
     private final Queue<WalEntry> waiting = new ArrayDeque<>();
     private boolean closed;
     private @Nullable FreshetException failure;
+    private @Nullable FreshetException outage;
     private boolean flushing;
     private boolean refusing;
     private boolean tellsFailure;
@@ -87,6 +88,21 @@ public final class FakeWal implements WriteAheadLog {
         if (immediate || failure != null || closed) {
             flush(Integer.MAX_VALUE);
         }
+    }
+
+    /** Reports that its stores are unavailable, or that they are back. */
+    public void setOutage(boolean isDown) {
+        outage = isDown ? new FreshetException(ErrorKind.UNAVAILABLE, "Two stores are unavailable") : null;
+    }
+
+    @Override
+    public Optional<FreshetException> outage() {
+        return Optional.ofNullable(outage);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        task.run();
     }
 
     public int waitingCount() {

@@ -247,6 +247,8 @@ class ReclaimTest {
             garbage.add(ObjectKeys.slotKey(7, 2, slot));
             garbage.add(ObjectKeys.slotKey(70, 4, slot));
         }
+        kept.addAll(List.of(ObjectKeys.WAL_STORE_MARK, ObjectKeys.walPlacementKey(7, 3), ObjectKeys.walEndKey(7, 3)));
+        garbage.addAll(List.of(ObjectKeys.walPlacementKey(7, 2), ObjectKeys.walEndKey(7, 2)));
         kept.add("wal/readme.txt");
         kept.add("wal/7/4/0");
         kept.forEach(key -> fixture.store.put(key, List.of(ByteBuffer.allocate(1))));

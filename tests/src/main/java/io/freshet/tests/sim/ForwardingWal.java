@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim;
 
+import io.freshet.common.FreshetException;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.WriteAheadLog;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A WAL that passes everything on, for those that change a part of it. */
@@ -56,6 +58,16 @@ public class ForwardingWal implements WriteAheadLog {
     @Override
     public long usedBytes() {
         return real.usedBytes();
+    }
+
+    @Override
+    public Optional<FreshetException> outage() {
+        return real.outage();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        real.execute(task);
     }
 
     @Override

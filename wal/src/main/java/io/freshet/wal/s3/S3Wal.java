@@ -249,6 +249,16 @@ public final class S3Wal implements WriteAheadLog {
         return Optional.ofNullable(lane.failure());
     }
 
+    @Override
+    public Optional<FreshetException> outage() {
+        return isInMainStore || lane.failure() != null ? Optional.empty() : stalledBy();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        tasks.execute(task);
+    }
+
     /** Why the store does not take slots at present; empty when the last put succeeded. */
     public Optional<FreshetException> stalledBy() {
         Optional<FreshetException> outage = watch == null ? Optional.empty() : watch.outage();
