@@ -11,20 +11,29 @@ import java.util.List;
  * @param firstStep number of the first one
  */
 public record Steps(long stepMs, long firstStep, float[] values) {
+    /** More than any node keeps. It bounds a sum if a node's clock is wrong. */
+    static final int MAX_SUMMED_STEPS = 2_000;
+
     /** The sums of several nodes' values, over the steps that any of them has. */
-    static Steps sum(List<Steps> parts) {
+    static Steps sum(List<Steps> all) {
+        List<Steps> parts = all.stream().filter(part -> part.values.length > 0).toList();
         if (parts.isEmpty()) {
-            return new Steps(0, 0, new float[0]);
+            return new Steps(all.stream().mapToLong(Steps::stepMs).max().orElse(0), 0, new float[0]);
         }
-        long first = parts.stream().mapToLong(Steps::firstStep).min().orElse(0);
         long end = parts.stream()
                 .mapToLong(part -> part.firstStep + part.values.length)
                 .max()
                 .orElse(0);
+        long first = Math.max(
+                end - MAX_SUMMED_STEPS,
+                parts.stream().mapToLong(Steps::firstStep).min().orElse(0));
         float[] sums = new float[(int) (end - first)];
         for (Steps part : parts) {
             for (int i = 0; i < part.values.length; i++) {
-                sums[(int) (part.firstStep - first) + i] += part.values[i];
+                long index = part.firstStep + i - first;
+                if (index >= 0) {
+                    sums[(int) index] += part.values[i];
+                }
             }
         }
         return new Steps(parts.get(0).stepMs, first, sums);
