@@ -10,10 +10,11 @@
 #   seeds       random seeds of all simulations, or of the one in KIND (such as zones), for MINUTES (30) minutes
 #   kills       KILLS (100) rounds of kill -9 in each test that has such a loop
 #   faults      fault injection on five brokers for MINUTES (30) minutes
+#   express     fault injection on three brokers and the three stores of the express WAL for MINUTES (30) minutes
 #   fuzz        malformed requests with a random seed, and every amplified request against a small heap
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
-all=(system sources ecosystem registry kafka seeds kills faults fuzz)
+all=(system sources ecosystem registry kafka seeds kills faults express fuzz)
 minutes=${MINUTES:-30}
 kills=${KILLS:-100}
 
@@ -35,6 +36,10 @@ run_registry() { tests/registry/run.sh; }
 run_kafka() { tests/oracle/run.sh; }
 run_seeds() { bin/freshet-sim --kind "${KIND:-all}" --minutes "$minutes"; }
 run_faults() { bin/freshet-check --brokers 5 --seconds $((minutes * 60)); }
+run_express() {
+  # Three brokers, four S3 servers and the clients fit on two cores with one JIT compiler and a lower load.
+  KAFKA_JVM_PERFORMANCE_OPTS=-XX:TieredStopAtLevel=1 bin/freshet-check --lane express --brokers 3 --rate 400 --seconds $((minutes * 60))
+}
 run_fuzz() {
   mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
     -Dit.test=BadInputIT,AmplificationST -Dfuzz.seed="$RANDOM$RANDOM" -Dfuzz.requests=100000 -Dfuzz.amplified=100000 -Dtest.forks=1 -Dtest.jit=

@@ -42,7 +42,7 @@ class CheckerST {
 
     /** Without those that need a network or clocks of their own, the one that takes a minute, and those of {@link ZoneCheckerST}. */
     private static Set<Disruption.Kind> kinds() {
-        return EnumSet.complementOf(EnumSet.of(
+        Set<Disruption.Kind> kinds = EnumSet.complementOf(EnumSet.of(
                 Disruption.Kind.PARTITION,
                 Disruption.Kind.SLOW,
                 Disruption.Kind.CLOCK,
@@ -50,6 +50,8 @@ class CheckerST {
                 Disruption.Kind.MOVE,
                 Disruption.Kind.ZONE,
                 Disruption.Kind.ROUTING));
+        kinds.removeIf(Disruption.Kind::needsExpress);
+        return kinds;
     }
 
     @ParameterizedTest

@@ -37,8 +37,12 @@ final class S3Server implements AutoCloseable {
 
     /** The same, at another address of this machine. */
     static S3Server start(Path folder, String bucket, String host) throws Exception {
+        return start(folder, bucket, host, 0);
+    }
+
+    static S3Server start(Path folder, String bucket, String host, int port) throws Exception {
         Files.createDirectories(folder.resolve(bucket));
-        return new S3Server(folder, host, startProxy(folder, host, 0));
+        return new S3Server(folder, host, startProxy(folder, host, port));
     }
 
     private static S3Proxy startProxy(Path folder, String host, int port) throws Exception {

@@ -13,36 +13,53 @@ import java.util.Random;
  * <tr><td>GET, HEAD</td><td>15</td><td>4</td><td>10</td><td>200</td></tr>
  * <tr><td>LIST, DELETE, begin</td><td>25</td><td>0</td><td>15</td><td>300</td></tr>
  * </table>
+ *
+ * <p>In the model of S3 Express, every request takes 5 ms, 10 ms per MiB, an exponential part with a mean of 2 ms, and 1 ms more
+ * across zones. One in 100 takes 100 ms more.
  */
 final class StoreLatency {
     private static final double SLOW_SHARE = 0.01;
     private static final double MIB = 1 << 20;
 
-    private final boolean isNone;
+    private enum Model {
+        NONE,
+        STANDARD,
+        EXPRESS,
+        EXPRESS_ACROSS_ZONES
+    }
+
+    private final Model model;
     private final Random random;
 
-    private StoreLatency(boolean isNone, long seed) {
-        this.isNone = isNone;
+    private StoreLatency(Model model, long seed) {
+        this.model = model;
         this.random = new Random(seed);
     }
 
     /** Nothing is added. */
     static StoreLatency none() {
-        return new StoreLatency(true, 0);
+        return new StoreLatency(Model.NONE, 0);
     }
 
     /** The distribution above; {@code seed} fixes the sequence of draws. */
     static StoreLatency likeS3(long seed) {
-        return new StoreLatency(false, seed);
+        return new StoreLatency(Model.STANDARD, seed);
+    }
+
+    static StoreLatency likeS3Express(long seed, boolean isAcrossZones) {
+        return new StoreLatency(isAcrossZones ? Model.EXPRESS_ACROSS_ZONES : Model.EXPRESS, seed);
     }
 
     /** Milliseconds that a request with {@code bytes} of body or answer takes. */
     double drawMs(StoreRequest.Kind kind, long bytes) {
-        if (isNone) {
+        if (model == Model.NONE) {
             return 0;
         }
         double exponential = -Math.log(1 - random.nextDouble());
         boolean isSlow = random.nextDouble() < SLOW_SHARE;
+        if (model != Model.STANDARD) {
+            return (model == Model.EXPRESS ? 5 : 6) + 10 * bytes / MIB + 2 * exponential + (isSlow ? 100 : 0);
+        }
         return switch (kind) {
             case PUT, PART, COMPLETE -> 25 + 6 * bytes / MIB + 15 * exponential + (isSlow ? 300 : 0);
             case GET, HEAD -> 15 + 4 * bytes / MIB + 10 * exponential + (isSlow ? 200 : 0);

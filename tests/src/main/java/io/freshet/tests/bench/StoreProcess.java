@@ -16,7 +16,11 @@ import java.util.Map;
 
 /** An S3 server behind a {@link StoreProxy}, in a process of its own. Used by one thread. */
 public final class StoreProcess implements AutoCloseable {
-    private static final String BUCKET = "bench";
+    /** JVM options for a server whose speed is not measured and that shares the cores with a cluster. */
+    public static final List<String> LIGHT_JVM =
+            List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
+
+    public static final String BUCKET = "bench";
 
     private final Process process;
     private final int port;
@@ -33,17 +37,19 @@ public final class StoreProcess implements AutoCloseable {
      * @param latencySeed 0 for no latency
      */
     public static StoreProcess start(String classPath, Path folder, Path log, long latencySeed) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx768m",
-                        "-cp",
-                        classPath,
-                        "io.freshet.tests.S3ServerProcess",
-                        folder.toString(),
-                        BUCKET,
-                        Long.toString(latencySeed))
-                .redirectError(log.toFile())
-                .start();
+        return start(classPath, folder, log, latencySeed, List.of());
+    }
+
+    /** The same with further JVM options. */
+    public static StoreProcess start(String classPath, Path folder, Path log, long latencySeed, List<String> jvm)
+            throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(jvm);
+        command.addAll(List.of("-Xmx768m", "-cp", classPath, "io.freshet.tests.S3ServerProcess"));
+        command.addAll(List.of(folder.toString(), BUCKET, Long.toString(latencySeed)));
+        Process process =
+                new ProcessBuilder(command).redirectError(log.toFile()).start();
         BufferedReader output =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         String line = output.readLine();

@@ -13,9 +13,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -96,17 +93,17 @@ public final class StoreProxy implements AutoCloseable {
     private record Link(InputStream fromClient, OutputStream toClient, InputStream fromServer, OutputStream toServer) {}
 
     private boolean exchange(Link link) throws IOException {
-        Head request = Head.read(link.fromClient);
+        HttpHead request = HttpHead.read(link.fromClient);
         if (request == null) {
             return false;
         }
         long beganNanos = System.nanoTime();
-        String[] line = request.start.split(" ");
+        String[] line = request.start().split(" ");
         if (line[1].startsWith("/-/")) {
             control(line[1], link.toClient);
             return true;
         }
-        if (request.fields.remove("expect") != null) {
+        if (request.fields().remove("expect") != null) {
             link.toClient.write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
             link.toClient.flush();
         }
@@ -116,24 +113,24 @@ public final class StoreProxy implements AutoCloseable {
         link.toServer.flush();
         StoreRequest what = StoreRequest.of(line[0], line[1], seen.toByteArray());
 
-        Head answer = Head.require(link.fromServer);
-        while (answer.start.startsWith("HTTP/1.1 100")) {
-            answer = Head.require(link.fromServer);
+        HttpHead answer = HttpHead.require(link.fromServer);
+        while (answer.start().startsWith("HTTP/1.1 100")) {
+            answer = HttpHead.require(link.fromServer);
         }
-        boolean hasBody = !line[0].equals("HEAD") && !answer.start.matches("HTTP/1.1 (204|304).*");
+        boolean hasBody = !line[0].equals("HEAD") && !answer.start().matches("HTTP/1.1 (204|304).*");
         long bytes = Math.max(sentBytes, hasBody ? answer.length() : 0);
         holdUntil(beganNanos + (long) (latency.drawMs(what.kind(), bytes) * 1e6));
-        boolean isRefused = !answer.start.matches("HTTP/1.1 (2\\d\\d|404).*");
+        boolean isRefused = !answer.start().matches("HTTP/1.1 (2\\d\\d|404).*");
         counters.add(what, bytes, System.nanoTime() - beganNanos, isRefused);
         answer.write(link.toClient);
         if (hasBody) {
             copyBody(answer, link.fromServer, link.toClient, null);
         }
         link.toClient.flush();
-        return !"close".equalsIgnoreCase(answer.fields.get("connection"));
+        return !"close".equalsIgnoreCase(answer.fields().get("connection"));
     }
 
-    private static void holdUntil(long dueNanos) {
+    static void holdUntil(long dueNanos) {
         long left;
         while ((left = dueNanos - System.nanoTime()) > 0) {
             LockSupport.parkNanos(left);
@@ -153,24 +150,24 @@ public final class StoreProxy implements AutoCloseable {
     }
 
     /** Returns the number of bytes; also writes them to {@code copy} unless that is null. */
-    private static long copyBody(Head head, InputStream from, OutputStream to, @Nullable OutputStream copy)
+    private static long copyBody(HttpHead head, InputStream from, OutputStream to, @Nullable OutputStream copy)
             throws IOException {
         if (head.isChunked()) {
             long bytes = 0;
             while (true) {
-                String size = Head.bodyLine(from);
+                String size = HttpHead.bodyLine(from);
                 to.write((size + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
                 long chunk = Long.parseLong(size.split(";", 2)[0].strip(), 16);
                 copy(chunk, from, to, copy);
                 if (chunk > 0) {
-                    Head.line(from);
+                    HttpHead.line(from);
                     to.write("\r\n".getBytes(StandardCharsets.ISO_8859_1));
                     bytes += chunk;
                     continue;
                 }
                 String trailer;
                 do {
-                    trailer = Head.bodyLine(from);
+                    trailer = HttpHead.bodyLine(from);
                     to.write((trailer + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
                 } while (!trailer.isEmpty());
                 return bytes;
@@ -200,71 +197,5 @@ public final class StoreProxy implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
-    }
-
-    /** First line and header fields of a request or an answer; names in lower case. */
-    private record Head(String start, Map<String, String> fields) {
-        /** Null when the connection ends before it. */
-        static @Nullable Head read(InputStream in) throws IOException {
-            String start = line(in);
-            if (start == null || start.isEmpty()) {
-                return null;
-            }
-            Map<String, String> fields = new LinkedHashMap<>();
-            String line;
-            while ((line = line(in)) != null && !line.isEmpty()) {
-                int colon = line.indexOf(':');
-                fields.put(
-                        line.substring(0, colon).toLowerCase(Locale.ROOT),
-                        line.substring(colon + 1).strip());
-            }
-            return new Head(start, fields);
-        }
-
-        static Head require(InputStream in) throws IOException {
-            Head head = read(in);
-            if (head == null) {
-                throw new EOFException("The S3 server closed the connection without an answer");
-            }
-            return head;
-        }
-
-        /** A line within a body, which must not end here. */
-        static String bodyLine(InputStream in) throws IOException {
-            String line = line(in);
-            if (line == null) {
-                throw new EOFException("The connection ended within a body");
-            }
-            return line;
-        }
-
-        static @Nullable String line(InputStream in) throws IOException {
-            StringBuilder text = new StringBuilder();
-            int next;
-            while ((next = in.read()) >= 0) {
-                if (next == '\n') {
-                    return text.toString();
-                }
-                if (next != '\r') {
-                    text.append((char) next);
-                }
-            }
-            return text.isEmpty() ? null : text.toString();
-        }
-
-        void write(OutputStream out) throws IOException {
-            StringBuilder text = new StringBuilder(start).append("\r\n");
-            fields.forEach((name, value) ->
-                    text.append(name).append(": ").append(value).append("\r\n"));
-            out.write(text.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
-        }
-
-        boolean isChunked() {
-            return "chunked".equalsIgnoreCase(fields.get("transfer-encoding"));
-        }
-
-        long length() {
-            return Long.parseLong(fields.getOrDefault("content-length", "0"));
-        }
     }
 }

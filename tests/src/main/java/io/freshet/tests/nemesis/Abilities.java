@@ -23,12 +23,14 @@ record Abilities(Set<Disruption.Kind> kinds, Optional<Namespaces> namespaces, Li
     static final Set<Disruption.Kind> OF_ZONES = Set.of(Disruption.Kind.ZONE, Disruption.Kind.ROUTING);
 
     /** For {@code wanted}, or for all kinds if it is empty. */
-    static Abilities of(Set<Disruption.Kind> wanted, boolean hasZones) throws IOException, InterruptedException {
+    static Abilities of(Set<Disruption.Kind> wanted, boolean hasZones, boolean isExpress)
+            throws IOException, InterruptedException {
         EnumSet<Disruption.Kind> kinds =
                 wanted.isEmpty() ? EnumSet.allOf(Disruption.Kind.class) : EnumSet.copyOf(wanted);
         if (!hasZones) {
             kinds.removeAll(OF_ZONES);
         }
+        kinds.removeIf(kind -> kind.needsExpress() && !isExpress);
         List<String> missing = new ArrayList<>();
         Optional<Namespaces> namespaces = Optional.empty();
         if (kinds.stream().anyMatch(OF_NETWORKS::contains)) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.tests.bench.StoreProcess;
 import io.freshet.tests.checker.Checker;
 import io.freshet.tests.checker.HistoryReader;
@@ -39,7 +40,7 @@ public final class CheckerMain {
         boolean isOwn =
                 options.text("check").isEmpty() && options.text("bootstrap").isEmpty();
         Abilities abilities =
-                isOwn ? Abilities.of(options.kinds(), !options.zones().isEmpty()) : Abilities.NONE;
+                isOwn ? Abilities.of(options.kinds(), !options.zones().isEmpty(), options.isExpress()) : Abilities.NONE;
         if (!abilities.missing().isEmpty() && !options.kinds().isEmpty()) {
             abilities.missing().forEach(System.err::println);
             System.exit(2);
@@ -105,14 +106,17 @@ public final class CheckerMain {
                         System.getProperty("java.class.path"),
                         folder.resolve("s3"),
                         folder.resolve("s3.log"),
-                        options.number("store-latency"));
+                        options.number("store-latency"),
+                        StoreProcess.LIGHT_JVM);
+                WalStoreGroup walStores =
+                        WalStoreGroup.start(folder, storeHost, options.isExpress() ? WalPlacement.EXPRESS_STORES : 0);
                 FaultProxy proxy = FaultProxy.start(InetAddress.getByName(storeHost), s3.port());
                 Cluster cluster = Cluster.start(
                         new Cluster.Plan(
                                 Path.of(options.text("distribution")),
                                 folder.resolve("fleet"),
                                 brokers,
-                                settings(options, s3.uriAt(storeHost, proxy.port())),
+                                settings(options, s3.uriAt(storeHost, proxy.port()), walStores),
                                 StoreProcess.credentials(),
                                 network,
                                 clocks),
@@ -121,11 +125,15 @@ public final class CheckerMain {
                                 : Map.of("broker.rack", zones.get((node.id() - 1) % zones.size())))) {
             OUT.println("cluster " + cluster.bootstrap() + ", lane " + options.text("lane") + ", nemesis "
                     + abilities.kinds());
-            return disrupt(options, abilities, cluster, proxy, history);
+            Optional<ExpressFaults> express = options.isExpress()
+                    ? Optional.of(new ExpressFaults(
+                            cluster, walStores, folder.resolve("s3").resolve(StoreProcess.BUCKET)))
+                    : Optional.empty();
+            return disrupt(options, abilities, cluster, proxy, express, history);
         }
     }
 
-    private static Map<String, String> settings(CheckerOptions options, String storeUri) {
+    private static Map<String, String> settings(CheckerOptions options, String storeUri, WalStoreGroup walStores) {
         Map<String, String> settings = new HashMap<>();
         settings.put("storage.uri", storeUri);
         settings.put("wal.lanes", options.text("lane"));
@@ -137,18 +145,26 @@ public final class CheckerMain {
         if (!options.zones().isEmpty()) {
             settings.put("zone.routing", "strict");
         }
+        if (options.isExpress()) {
+            settings.put("wal.express.uris", walStores.uris());
+        }
         settings.putAll(options.overrides());
         return settings;
     }
 
     private static boolean disrupt(
-            CheckerOptions options, Abilities abilities, Cluster cluster, FaultProxy proxy, Path history)
+            CheckerOptions options,
+            Abilities abilities,
+            Cluster cluster,
+            FaultProxy proxy,
+            Optional<ExpressFaults> express,
+            Path history)
             throws Exception {
         List<String> problems = new ArrayList<>();
         try (Workload workload = Workload.start(options.workload(cluster.bootstrap(), Map.of()), history);
                 ZoneWatch zones = options.zones().isEmpty() ? null : new ZoneWatch(cluster)) {
-            Nemesis nemesis =
-                    new Nemesis(cluster, proxy, workload.availability(), options.seed(), abilities.kinds(), OUT);
+            Nemesis nemesis = new Nemesis(
+                    cluster, proxy, express, workload.availability(), options.seed(), abilities.kinds(), OUT);
             problems.addAll(nemesis.run(Duration.ofSeconds(options.number("seconds"))));
             if (zones != null) {
                 problems.addAll(zones.finish(OUT));

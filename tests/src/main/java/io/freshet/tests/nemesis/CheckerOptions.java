@@ -28,9 +28,10 @@ final class CheckerOptions {
               --history FILE     where the history is kept
               --final-seconds N  time for the final reads (120)
               --seed N           draws everything (from the clock)
-              --lane block|s3    the write-ahead log of its own servers (s3)
+              --lane LANE        the WAL of its own servers: block, s3, or express with three more S3 servers (s3)
               --nemesis LIST     of kill,controller,pair,voters,pause,restart,partition,slow,clock,store,outage,move,zone,
-                                 routing (all that this machine permits; the last two need --zones)
+                                 routing (all that this machine permits; the last two need --zones), and with --lane express
+                                 wal-kill,wal-pause,wal-empty,wal-zone,wal-pair
               --zones LIST       availability zones, such as a,b,c, over which brokers and clients are spread; its own servers
                                  then run with zone.routing=strict, and there is at least one in each zone
               --override K=V     configuration of its own servers; may be repeated
@@ -79,6 +80,9 @@ final class CheckerOptions {
         if (!Collections.disjoint(kinds(), Abilities.OF_ZONES) && zones().isEmpty()) {
             throw new IllegalArgumentException("The faults zone and routing need --zones");
         }
+        if (!isExpress() && kinds().stream().anyMatch(Disruption.Kind::needsExpress)) {
+            throw new IllegalArgumentException("The faults of WAL stores need --lane express");
+        }
         seed = text("seed").isEmpty() ? System.nanoTime() : number("seed");
     }
 
@@ -93,6 +97,10 @@ final class CheckerOptions {
 
     long number(String name) {
         return Long.parseLong(text(name));
+    }
+
+    boolean isExpress() {
+        return text("lane").equals("express");
     }
 
     long seed() {
@@ -116,7 +124,7 @@ final class CheckerOptions {
         EnumSet<Disruption.Kind> kinds = EnumSet.noneOf(Disruption.Kind.class);
         for (String name : text("nemesis").split(",")) {
             if (!name.isBlank()) {
-                kinds.add(Disruption.Kind.valueOf(name.strip().toUpperCase(Locale.ROOT)));
+                kinds.add(Disruption.Kind.valueOf(name.strip().replace('-', '_').toUpperCase(Locale.ROOT)));
             }
         }
         return kinds;

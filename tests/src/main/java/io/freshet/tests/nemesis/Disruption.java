@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /** One fault, from its beginning to its end. */
@@ -29,7 +31,8 @@ public interface Disruption {
         NODES,
         STORE,
         CLOCKS,
-        PARTITIONS
+        PARTITIONS,
+        WAL_STORES
     }
 
     /** The kinds that a run may have. */
@@ -61,7 +64,17 @@ public interface Disruption {
         /** kill -9 of all brokers of a zone, for long enough that others take over; needs zones. */
         ZONE(Victim.NODES),
         /** {@code zone.routing} changes, and changes back at the end; needs zones. */
-        ROUTING(Victim.NODES);
+        ROUTING(Victim.NODES),
+        /** kill -9 of one store of the express WAL. */
+        WAL_KILL(Victim.WAL_STORES),
+        /** SIGSTOP of one of them. */
+        WAL_PAUSE(Victim.WAL_STORES),
+        /** One of them is killed and returns without its objects. */
+        WAL_EMPTY(Victim.WAL_STORES),
+        /** One of them and a node are lost together. */
+        WAL_ZONE(Victim.WAL_STORES),
+        /** Two of them are unavailable. */
+        WAL_PAIR(Victim.WAL_STORES);
 
         private final Victim victim;
 
@@ -69,13 +82,17 @@ public interface Disruption {
             this.victim = victim;
         }
 
-        Victim victim() {
-            return victim;
+        Set<Victim> victims() {
+            return this == WAL_ZONE ? Set.of(victim, Victim.NODES) : Set.of(victim);
+        }
+
+        public boolean needsExpress() {
+            return victim == Victim.WAL_STORES;
         }
     }
 
     /** A disruption of {@code kind}, drawn by {@code random}. */
-    static Disruption draw(Kind kind, Cluster cluster, FaultProxy store, Random random)
+    static Disruption draw(Kind kind, Cluster cluster, FaultProxy store, Optional<ExpressFaults> express, Random random)
             throws IOException, InterruptedException {
         List<Integer> shuffled = new ArrayList<>(cluster.ids());
         Collections.shuffle(shuffled, random);
@@ -97,6 +114,11 @@ public interface Disruption {
             case MOVE -> AdminFaults.move(cluster, random.nextLong());
             case ZONE -> zone(cluster, cluster.zone(id));
             case ROUTING -> AdminFaults.routing(cluster, random.nextBoolean() ? "off" : "on");
+            case WAL_KILL -> express.orElseThrow().kill(random);
+            case WAL_PAUSE -> express.orElseThrow().pause(random);
+            case WAL_EMPTY -> express.orElseThrow().empty(random);
+            case WAL_ZONE -> express.orElseThrow().zone(id, random);
+            case WAL_PAIR -> express.orElseThrow().pair(random);
         };
     }
 
@@ -172,7 +194,8 @@ public interface Disruption {
         return of(name, Duration.ZERO, begin, end);
     }
 
-    private static Disruption of(String name, Duration atLeast, Deed begin, Deed end) {
+    /** The same with a minimum duration. */
+    static Disruption of(String name, Duration atLeast, Deed begin, Deed end) {
         return new Disruption() {
             @Override
             public Duration atLeast() {

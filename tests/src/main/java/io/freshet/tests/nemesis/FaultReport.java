@@ -118,7 +118,9 @@ final class FaultReport {
     }
 
     private static String withoutNumbers(String name) {
-        return name.replaceAll("node \\d+", "node N").replaceAll("\\[[\\d, ]+]", "[...]");
+        return name.replaceAll("node \\d+", "node N")
+                .replaceAll("WAL store \\d", "WAL store N")
+                .replaceAll("\\[[\\d, ]+]", "[...]");
     }
 
     private static long sum(Stream<Long> all) {

@@ -6,10 +6,13 @@ import io.freshet.tests.workload.Availability;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +40,8 @@ public final class Nemesis {
     private final long beganNanos = System.nanoTime();
     private final List<String> problems = new ArrayList<>();
     private final FaultReport report;
-    private boolean hasLostZone;
+    private final Optional<ExpressFaults> express;
+    private final Deque<Disruption.Kind> firstKinds = new ArrayDeque<>();
 
     public Nemesis(
             Cluster cluster,
@@ -46,12 +50,27 @@ public final class Nemesis {
             long seed,
             Set<Disruption.Kind> kinds,
             PrintStream out) {
+        this(cluster, store, Optional.empty(), availability, seed, kinds, out);
+    }
+
+    Nemesis(
+            Cluster cluster,
+            FaultProxy store,
+            Optional<ExpressFaults> express,
+            Availability availability,
+            long seed,
+            Set<Disruption.Kind> kinds,
+            PrintStream out) {
+        this.express = express;
         this.cluster = cluster;
         this.store = store;
         this.availability = availability;
         this.random = new Random(seed);
         this.kinds = List.copyOf(EnumSet.copyOf(kinds));
         this.report = new FaultReport(out, beganNanos);
+        this.kinds.stream()
+                .filter(kind -> kind == Disruption.Kind.ZONE || kind.needsExpress())
+                .forEach(firstKinds::add);
     }
 
     /**
@@ -67,6 +86,9 @@ public final class Nemesis {
             } catch (IOException | FreshetException e) {
                 problems.add(String.valueOf(e.getMessage()));
             }
+        }
+        if (problems.isEmpty()) {
+            express.ifPresent(faults -> problems.addAll(faults.finish()));
         }
         report.print(availability.outagesSince(beganNanos));
         return problems;
@@ -96,11 +118,10 @@ public final class Nemesis {
         return chosen.stream().map(Disruption::atLeast).max(Duration::compareTo).orElse(Duration.ZERO);
     }
 
-    /** At most one for each victim: nodes, store, clocks, partitions. A run with zones begins with the loss of one. */
+    /** At most one for each victim: nodes, stores, clocks, partitions. A run begins with the loss of a zone and each WAL store fault. */
     private List<Disruption> choose() throws IOException, InterruptedException {
-        if (kinds.contains(Disruption.Kind.ZONE) && !hasLostZone) {
-            hasLostZone = true;
-            return List.of(Disruption.draw(Disruption.Kind.ZONE, cluster, store, random));
+        if (!firstKinds.isEmpty()) {
+            return List.of(Disruption.draw(firstKinds.remove(), cluster, store, express, random));
         }
         List<Disruption.Kind> shuffled = new ArrayList<>(kinds);
         if (kinds.contains(Disruption.Kind.PARTITION)) {
@@ -111,8 +132,9 @@ public final class Nemesis {
         Set<Disruption.Victim> victims = EnumSet.noneOf(Disruption.Victim.class);
         for (Disruption.Kind kind : shuffled) {
             boolean isDrawn = random.nextInt(5) < 2 && (kind != Disruption.Kind.OUTAGE || random.nextInt(6) == 0);
-            if (isDrawn && victims.add(kind.victim())) {
-                chosen.add(Disruption.draw(kind, cluster, store, random));
+            if (isDrawn && Collections.disjoint(victims, kind.victims())) {
+                victims.addAll(kind.victims());
+                chosen.add(Disruption.draw(kind, cluster, store, express, random));
             }
         }
         return chosen;

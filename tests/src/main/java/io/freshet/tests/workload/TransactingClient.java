@@ -4,6 +4,7 @@ package io.freshet.tests.workload;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.KafkaException;
 
@@ -19,9 +20,11 @@ final class TransactingClient implements Runnable {
     private final Random random;
     private final double lifeSeconds;
     private final String name;
+    private final LongAdder commits;
     private int names;
 
-    TransactingClient(Board board, int number, long seed, double lifeSeconds) {
+    TransactingClient(Board board, int number, long seed, double lifeSeconds, LongAdder commits) {
+        this.commits = commits;
         this.board = board;
         this.random = new Random(seed);
         this.lifeSeconds = lifeSeconds;
@@ -48,12 +51,11 @@ final class TransactingClient implements Runnable {
             boolean isAlive = true;
             while (isAlive && !board.isStopping()) {
                 boolean dies = System.nanoTime() - deathNanos > 0;
-                isAlive = process.transact(
-                        dies
-                                ? TransactionalProcess.End.OPEN
-                                : random.nextInt(4) == 0
-                                        ? TransactionalProcess.End.ABORT
-                                        : TransactionalProcess.End.COMMIT);
+                TransactionalProcess.End end = dies
+                        ? TransactionalProcess.End.OPEN
+                        : random.nextInt(4) == 0 ? TransactionalProcess.End.ABORT : TransactionalProcess.End.COMMIT;
+                isAlive = process.transact(end);
+                commits.add(isAlive && end == TransactionalProcess.End.COMMIT ? 1 : 0);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MOST_PAUSE_MS)));
             }
         } catch (KafkaException e) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -21,6 +22,7 @@ public final class Workload implements AutoCloseable {
     private final Board transactions;
     private final HistoryWriter history;
     private final Availability availability;
+    private final LongAdder commits = new LongAdder();
     private final List<Thread> threads = new ArrayList<>();
 
     private Workload(Board board, Board transactions, HistoryWriter history) {
@@ -93,7 +95,7 @@ public final class Workload implements AutoCloseable {
         }
         for (int i = 0; i < options.transactors(); i++) {
             long seed = options.seed() + 2000 + i;
-            start("transactor-" + i, new TransactingClient(transactions, i, seed, options.lifeSeconds()));
+            start("transactor-" + i, new TransactingClient(transactions, i, seed, options.lifeSeconds(), commits));
             start(
                     "committed-reader-" + i,
                     new PollingClient(transactions, seed + 1000, manners[i % manners.length], options.lifeSeconds()));
@@ -111,6 +113,11 @@ public final class Workload implements AutoCloseable {
 
     public Availability availability() {
         return availability;
+    }
+
+    /** The transactions that have been committed so far. */
+    public long commits() {
+        return commits.sum();
     }
 
     /** Errors that clients met: who and what, and how often. They are no anomalies. */

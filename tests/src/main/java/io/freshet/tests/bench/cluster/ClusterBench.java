@@ -43,6 +43,7 @@ public final class ClusterBench {
     private static final int BATCH_BYTES = 1 << 20;
     private static final long GIB = 1L << 30;
     private static final Duration CALM = Duration.ofSeconds(10);
+    private static final Duration WRITES_BEFORE_KILL = Duration.ofSeconds(3);
 
     private final double gib;
     private final int partitions;
@@ -101,15 +102,31 @@ public final class ClusterBench {
         }
     }
 
-    private Map<String, Double> measure(Nodes nodes) throws Exception {
+    /** Only kills brokers, each after a few seconds of writes. Returns {@link #LAST_PARTITION_MS} of each round. */
+    public static List<Long> failoverMs(
+            Path distribution, Path folder, Map<String, String> settings, Map<String, String> environment, int rounds)
+            throws Exception {
+        try (Nodes nodes = new FreshetNodes(distribution, folder, settings, environment);
+                ClusterAdmin admin = start(nodes)) {
+            return new ClusterBench(0, 0, rounds, false).kill(nodes, admin, WRITES_BEFORE_KILL);
+        }
+    }
+
+    private static ClusterAdmin start(Nodes nodes) throws IOException {
         for (int id = 1; id <= Nodes.VOTERS; id++) {
             nodes.start(id);
         }
-        try (ClusterAdmin admin = new ClusterAdmin(nodes.bootstrap())) {
-            admin.awaitBrokers(Nodes.VOTERS);
+        return new ClusterAdmin(nodes.bootstrap());
+    }
+
+    private Map<String, Double> measure(Nodes nodes) throws Exception {
+        try (ClusterAdmin admin = start(nodes)) {
             if (rounds > 0) {
-                kill(nodes, admin);
+                kill(nodes, admin, Duration.ZERO);
+                admin.awaitBrokers(Nodes.VOTERS);
+                admin.awaitPreferred(KILLED);
             }
+            admin.awaitBrokers(Nodes.VOTERS);
             expand(nodes, admin);
         }
         Map<String, Double> results = new LinkedHashMap<>();
@@ -117,7 +134,9 @@ public final class ClusterBench {
         return results;
     }
 
-    private void kill(Nodes nodes, ClusterAdmin admin) throws Exception {
+    /** Restarts the last victim without waiting for it. */
+    private List<Long> kill(Nodes nodes, ClusterAdmin admin, Duration writes) throws Exception {
+        admin.awaitBrokers(Nodes.VOTERS);
         admin.create(KILLED, replicasOnAll(), Map.of("min.insync.replicas", "2"));
         List<Long> worst = new ArrayList<>();
         List<Long> median = new ArrayList<>();
@@ -127,6 +146,7 @@ public final class ClusterBench {
                 admin.awaitPreferred(KILLED);
                 clock.mark();
                 clock.awaitAll();
+                Thread.sleep(writes.toMillis());
                 int victim = admin.otherThanController();
                 clock.mark();
                 nodes.kill(victim);
@@ -143,11 +163,10 @@ public final class ClusterBench {
                         nodes.kind(), victim, times.size(), median.get(round), worst.get(round));
                 nodes.start(victim);
             }
-            admin.awaitBrokers(Nodes.VOTERS);
-            admin.awaitPreferred(KILLED);
         }
         note(nodes, "kill -9 until the median partition accepts writes, ms", middle(median));
         note(nodes, LAST_PARTITION_MS, middle(worst));
+        return worst;
     }
 
     private static int leaderOf(int partition) {

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.freshet.tests.bench.StoreProcess;
+import io.freshet.tests.checker.Checker;
+import io.freshet.tests.checker.HistoryReader;
+import io.freshet.tests.nemesis.Cluster;
+import io.freshet.tests.nemesis.WalStoreGroup;
+import io.freshet.tests.workload.Workload;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Idempotent and transactional clients write to WALs in separate S3 server processes while stores and brokers are killed. */
+@Slow.Cluster
+@Slow.Storage
+class ExpressWalST {
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final String LOOPBACK = "127.0.0.1";
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    @Test
+    void losesNothingWithAStoreAndABroker() throws Exception {
+        try (WalStoreGroup stores = WalStoreGroup.start(directory, LOOPBACK, 3);
+                Cluster cluster = start(3, "express", Map.of("wal.express.uris", stores.uris()));
+                Workload workload = start(cluster)) {
+            awaitCommit(workload);
+
+            stores.get(0).kill();
+            awaitWrites(workload);
+            cluster.kill(otherThanController(cluster));
+            awaitWrites(workload);
+            awaitCommit(workload);
+
+            assertNoAnomaly(workload);
+            assertThat(logs(cluster)).contains("Ended the express WAL");
+        }
+    }
+
+    @Test
+    @LongRun
+    void stopsWithoutTwoStoresAndResumesWithOneOfThem() throws Exception {
+        try (WalStoreGroup stores = WalStoreGroup.start(directory, LOOPBACK, 3);
+                Cluster cluster = start(1, "express", Map.of("wal.express.uris", stores.uris()));
+                Workload workload = start(cluster)) {
+            awaitCommit(workload);
+
+            stores.get(0).kill();
+            stores.get(1).kill();
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(cluster.log(1)).contains("two of its three stores"));
+            assertThat(metrics(cluster, 1)).contains("freshet_wal_express_stores_available 1");
+            long reportedNanos = System.nanoTime();
+            await().during(Duration.ofSeconds(3))
+                    .until(() -> !workload.availability().isAllUpSince(reportedNanos));
+            stores.get(1).restart();
+            awaitWrites(workload);
+
+            assertNoAnomaly(workload);
+        }
+    }
+
+    @Test
+    @LongRun
+    void anS3WalInItsOwnStoreFailsOver() throws Exception {
+        try (WalStoreGroup stores = WalStoreGroup.start(directory, LOOPBACK, 1);
+                Cluster cluster = start(3, "s3", Map.of("wal.s3.uri", stores.uris(), "wal.s3.pacing", "fast"));
+                Workload workload = start(cluster)) {
+            awaitCommit(workload);
+
+            int victim = otherThanController(cluster);
+            cluster.kill(victim);
+            awaitWrites(workload);
+
+            assertNoAnomaly(workload);
+            try (Stream<Path> files = Files.walk(stores.get(0).bucket().resolve("wal/" + victim))) {
+                assertThat(files.filter(Files::isRegularFile)).as("the fence").isNotEmpty();
+            }
+        }
+    }
+
+    @Test
+    @LongRun
+    void aRollingRestartReplacesALostStore() throws Exception {
+        try (WalStoreGroup all = WalStoreGroup.start(directory, LOOPBACK, 4);
+                Cluster cluster = start(3, "express", Map.of("wal.express.uris", uris(all, 0, 3)));
+                Workload workload = start(cluster)) {
+            awaitCommit(workload);
+            all.get(0).empty();
+
+            for (int id : cluster.ids()) {
+                cluster.stop(id);
+                Files.writeString(
+                        cluster.propertiesFile(id),
+                        "\nwal.express.uris=" + uris(all, 1, 4) + "\n",
+                        StandardOpenOption.APPEND);
+                cluster.start(id);
+                cluster.awaitReady();
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() ->
+                                assertThat(metrics(cluster, id)).contains("freshet_wal_express_stores_available 3"));
+                awaitWrites(workload);
+            }
+            all.get(1).kill();
+            cluster.kill(otherThanController(cluster));
+            awaitWrites(workload);
+
+            assertNoAnomaly(workload);
+        }
+    }
+
+    private static String uris(WalStoreGroup all, int start, int end) {
+        return new WalStoreGroup(all.stores().subList(start, end)).uris();
+    }
+
+    private Cluster start(int brokers, String lane, Map<String, String> own) throws Exception {
+        Map<String, String> settings = new HashMap<>(own);
+        settings.put("wal.lanes", lane);
+        settings.put("wal.lane", lane);
+        settings.put("offsets.topic.num.partitions", "3");
+        settings.put("transaction.state.log.num.partitions", "3");
+        settings.put("group.initial.rebalance.delay.ms", "0");
+        settings.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
+        return Cluster.start(
+                FreshetProcess.distribution(),
+                directory.resolve("cluster"),
+                brokers,
+                settings,
+                StoreProcess.credentials());
+    }
+
+    /** The clients do not crash. */
+    private Workload start(Cluster cluster) throws Exception {
+        return Workload.start(
+                new Workload.Options(
+                        cluster.bootstrap(), "checked", 3, (short) 1, Map.of(), 100, 2, 1, 1, 1e6, 1, List.of()),
+                history());
+    }
+
+    private Path history() {
+        return directory.resolve("history.jsonl");
+    }
+
+    private static int otherThanController(Cluster cluster) throws InterruptedException {
+        return cluster.controller().orElseThrow() % cluster.ids().size() + 1;
+    }
+
+    private static void awaitWrites(Workload workload) {
+        long sinceNanos = System.nanoTime();
+        await().atMost(TIMEOUT).until(() -> workload.availability().isAllUpSince(sinceNanos));
+    }
+
+    private static void awaitCommit(Workload workload) {
+        long before = workload.commits();
+        await().atMost(TIMEOUT).until(() -> workload.commits() > before);
+    }
+
+    private void assertNoAnomaly(Workload workload) throws Exception {
+        assertThat(workload.finish(TIMEOUT)).isEmpty();
+        Checker.Verdict verdict = HistoryReader.check(history());
+        System.out.println(verdict.totals());
+        assertThat(verdict.isGood()).as("%s", verdict.findings()).isTrue();
+        assertThat(verdict.totals().acked()).isGreaterThan(50);
+    }
+
+    private static String logs(Cluster cluster) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (int id : cluster.ids()) {
+            text.append(cluster.log(id));
+        }
+        return text.toString();
+    }
+
+    private static String metrics(Cluster cluster, int id) throws IOException {
+        try (InputStream body =
+                URI.create("http://" + cluster.http(id) + "/metrics").toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.freshet.tests.nemesis.WalStoreProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.async.AsyncRequestBody;
+import software.amazon.awssdk.core.async.AsyncResponseTransformer;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/** The history checker is valid only if its S3 server has the guarantees of S3. Run this after a change of that server. */
+@Slow.Storage
+@LongRun
+class WalStoreProcessST {
+    private static final int RACERS = 8;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void putIfAbsentHasOneWinnerAndKillLeavesNoPartialObject() throws Exception {
+        try (WalStoreProcess store = WalStoreProcess.launch(directory.resolve("store"), "127.0.0.1");
+                S3AsyncClient client = client(store)) {
+            store.awaitReady();
+            for (int round = 0; round < 100; round++) {
+                race(client, "raced/" + round);
+            }
+
+            CompletableFuture<Boolean> interrupted = create(client, "torn/object", new byte[96 << 20]);
+            await().pollInterval(Duration.ofMillis(5))
+                    .atMost(Duration.ofSeconds(60))
+                    .ignoreExceptions()
+                    .until(() -> bytesIn(store.bucket().resolve("torn")) > 0);
+            store.kill();
+            assertThat(interrupted.join()).isFalse();
+            store.restart();
+
+            assertThat(keys(client, "torn/")).isEmpty();
+            assertThat(keys(client, "raced/")).hasSize(100);
+            race(client, "torn/object");
+
+            store.empty();
+            store.restart();
+            assertThat(keys(client, "")).isEmpty();
+        }
+    }
+
+    private static void race(S3AsyncClient client, String key) {
+        List<CompletableFuture<Boolean>> puts = IntStream.range(0, RACERS)
+                .mapToObj(racer -> create(client, key, new byte[] {(byte) racer}))
+                .toList();
+        List<Integer> winners = IntStream.range(0, RACERS)
+                .filter(racer -> puts.get(racer).join())
+                .boxed()
+                .toList();
+
+        assertThat(winners).hasSize(1);
+        assertThat(client.getObject(r -> r.bucket("wal").key(key), AsyncResponseTransformer.toBytes())
+                        .join()
+                        .asByteArray())
+                .containsExactly(winners.get(0).byteValue());
+    }
+
+    private static CompletableFuture<Boolean> create(S3AsyncClient client, String key, byte[] bytes) {
+        return client.putObject(r -> r.bucket("wal").key(key).ifNoneMatch("*"), AsyncRequestBody.fromBytesUnsafe(bytes))
+                .handle((response, error) -> error == null);
+    }
+
+    private static List<String> keys(S3AsyncClient client, String prefix) {
+        return client.listObjectsV2(r -> r.bucket("wal").prefix(prefix)).join().contents().stream()
+                .map(S3Object::key)
+                .filter(key -> !key.endsWith("/"))
+                .toList();
+    }
+
+    private static long bytesIn(Path path) throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        }
+    }
+
+    private static S3AsyncClient client(WalStoreProcess store) {
+        return S3AsyncClient.builder()
+                .endpointOverride(URI.create(store.endpoint()))
+                .region(Region.US_EAST_1)
+                .forcePathStyle(true)
+                .credentialsProvider(
+                        StaticCredentialsProvider.create(AwsBasicCredentials.create("access", "secretsecret")))
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .overrideConfiguration(c -> c.retryStrategy(AwsRetryStrategy.doNotRetry()))
+                .build();
+    }
+}
