@@ -94,10 +94,15 @@ final class Chaos {
         boolean seemsDead = running == null || running.process().isPaused() || !running.isServing();
         if (seemsDead || random.chance(0.05)) {
             world.counts.add(seemsDead ? "broker is taken for dead" : "living broker is taken for dead");
-            Orders orders = new Orders(world.quorum());
-            world.quorum().order(image -> orders.unregister(image, broker.id()));
-            failOver(orders, broker.id(), random.fork());
+            declareDead(broker);
         }
+    }
+
+    /** Unregisters the broker, and gives its streams to others when its WALs are sealed. */
+    void declareDead(SimBroker broker) {
+        Orders orders = new Orders(world.quorum());
+        world.quorum().order(image -> orders.unregister(image, broker.id()));
+        failOver(orders, broker.id(), random.fork());
     }
 
     /** As soon as others have sealed the dead broker's WALs, and not if it is back before. */

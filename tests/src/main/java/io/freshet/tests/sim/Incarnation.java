@@ -156,7 +156,7 @@ final class Incarnation implements ServingProcess {
     }
 
     /** Whether, in truth, this process is the one that is registered as this broker. */
-    private boolean isKnown() {
+    boolean isKnown() {
         Ownership registered = ownership;
         return registered != null && registered.isCurrent(world.quorum().state().image());
     }
@@ -228,8 +228,15 @@ final class Incarnation implements ServingProcess {
                     if (world.allowsTakeover() && log.committedEndOffset() < log.endOffset()) {
                         world.counts.add("stream opens with records of a sealed WAL");
                     }
+                    if (world.buckets() != null) {
+                        log.useLane(anyLane());
+                    }
                     partition.opened(log);
                 });
+    }
+
+    private String anyLane() {
+        return world.lanes.get(random.below(world.lanes.size()));
     }
 
     /** Hands a stream over to another broker: everything uploaded first, then the quorum is asked. */

@@ -2,8 +2,10 @@
 package io.freshet.tests.sim;
 
 import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalEpochs;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStores;
+import io.freshet.objectstore.driver.StoreDriver;
 import io.freshet.objectstore.retry.RetryPolicy;
 import io.freshet.storage.StorageConfig;
 import io.freshet.storage.StorageParts;
@@ -27,10 +29,14 @@ import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What one process of a broker has open: its lanes, caches and streams, and what keeps the store tidy beside them. */
@@ -49,7 +55,10 @@ public final class ProcessStorage {
     private final SimRandom random;
     private final QuorumPorts ports;
     private final MeterRegistry meters = new SimpleMeterRegistry();
-    private final SimDriver driver;
+    private final List<Predicate<FreshetException>> misleadings = new ArrayList<>();
+    private final Map<String, ObjectStore> walBuckets = new TreeMap<>();
+    private final WalStores walStores;
+    private final Map<String, S3Wal> slotWals = new TreeMap<>();
     private final ObjectStore objects;
     private final StorageConfig config;
     private final BlockCacheConfig cache;
@@ -57,7 +66,7 @@ public final class ProcessStorage {
     private @Nullable BlockCache blocks;
     private @Nullable Gauge tailBytes;
     private @Nullable BlockWal wal;
-    private @Nullable S3Wal s3Wal;
+
     private @Nullable SegmentReader reader;
     private @Nullable Tidying tidying;
 
@@ -75,9 +84,21 @@ public final class ProcessStorage {
         this.process = place.process;
         this.random = world.random.fork();
         this.ports = ports;
-        this.driver = new SimDriver(world, place.store, process);
-        this.objects = ObjectStores.over(driver, new RetryPolicy(3, 50, 500), meters, process, process, random.fork());
-        long lanesBytes = place.disk.bytes().length + S3_CAPACITY_BYTES;
+        WalBuckets buckets = world.buckets();
+        if (buckets == null) {
+            SimDriver driver = new SimDriver(world, place.store, process);
+            misleadings.add(driver::explains);
+            this.objects = over(driver);
+            this.walStores = WalStores.of(objects);
+        } else {
+            this.objects = connect(buckets, buckets.main());
+            buckets.all().forEach(bucket -> walBuckets.put(bucket.uri(), connect(buckets, bucket)));
+            this.walStores = world.sabotage.walStores(
+                    new WalStores(objects, uri -> Objects.requireNonNull(walBuckets.get(uri)), "sim", buckets.leaseMs),
+                    world,
+                    process);
+        }
+        long lanesBytes = place.disk.bytes().length + S3_CAPACITY_BYTES * (buckets == null ? 1 : 2);
         this.config = StorageConfig.defaults()
                 .withUpload(random.between(2_000, 60_000), random.between(100, 3_000))
                 .withTailCacheBytes(random.between(lanesBytes, 3 * lanesBytes))
@@ -86,6 +107,27 @@ public final class ProcessStorage {
                         Math.max(300, world.orphanGraceMs / 50), 1_000, world.orphanGraceMs / 50, world.orphanGraceMs);
         int cacheBytes = 1 << (int) (world.hasDiskTier ? random.between(16, 18) : random.between(17, 20));
         this.cache = new BlockCacheConfig(cacheBytes, cacheBytes / 4, cacheBytes / 2, cacheBytes / 4);
+    }
+
+    private ObjectStore over(StoreDriver driver) {
+        return ObjectStores.over(driver, new RetryPolicy(3, 50, 500), meters, process, process, random.fork());
+    }
+
+    private ObjectStore connect(WalBuckets buckets, SimBucket bucket) {
+        BucketDriver driver = new BucketDriver(world, buckets, bucket, process);
+        misleadings.add(driver::explains);
+        return over(driver);
+    }
+
+    public WalStores walStores() {
+        return walStores;
+    }
+
+    /** Every store that can hold slots. */
+    List<ObjectStore> slotStores() {
+        List<ObjectStore> all = new ArrayList<>(List.of(objects));
+        all.addAll(walBuckets.values());
+        return all;
     }
 
     public StreamStorage streams() {
@@ -111,14 +153,17 @@ public final class ProcessStorage {
 
     /** Whether this process was given bytes of the object that {@code damage} names which the store does not hold. */
     public boolean wasMisled(FreshetException damage) {
-        return driver.explains(damage);
+        return misleadings.stream().anyMatch(misleading -> misleading.test(damage));
     }
 
     /** Why this process cannot go on, if so. */
     public Optional<String> failure() {
-        S3Wal slots = s3Wal;
         BlockWal lane = wal;
-        if (slots != null && slots.failure().isPresent()) {
+        S3Wal express = slotWals.get(WalBuckets.EXPRESS_LANE);
+        if (express != null && express.stalledBy().isPresent()) {
+            world.counts.add("express WAL reports that it is stalled");
+        }
+        if (slotsFailure().isPresent()) {
             return Optional.of("process stops after its S3 lane was fenced");
         }
         return lane != null && lane.failure().isPresent()
@@ -134,23 +179,49 @@ public final class ProcessStorage {
 
     /** Why the S3 lane takes nothing any more, if so. */
     public Optional<FreshetException> slotsFailure() {
-        S3Wal slots = s3Wal;
-        return slots == null ? Optional.empty() : slots.failure();
+        return slotWals.values().stream()
+                .flatMap(slots -> slots.failure().stream())
+                .findFirst();
     }
 
     /** Recovers the lanes and opens the streams' storage. */
     public CompletableFuture<Void> open() {
-        if (!place.lanes.contains(S3_LANE)) {
-            return opened(List.of(new StorageParts.Lane(BLOCK_LANE, this::openWal)));
+        CompletableFuture<Void> slots = CompletableFuture.completedFuture(null);
+        for (String name : place.lanes) {
+            if (!name.equals(BLOCK_LANE)) {
+                slots = slots.thenCompose(former -> openSlots(name));
+            }
         }
-        return S3Wal.open(s3Config(), objects, ports.wals(), slotFormat(), slotServices())
-                .thenCompose(slots -> {
-                    s3Wal = slots;
-                    return opened(place.lanes.stream()
-                            .map(name -> new StorageParts.Lane(
-                                    name, name.equals(S3_LANE) ? visitor -> sabotaged(slots) : this::openWal))
-                            .toList());
-                });
+        return slots.thenCompose(done -> opened(place.lanes.stream()
+                .map(name -> new StorageParts.Lane(
+                        name,
+                        name.equals(BLOCK_LANE)
+                                ? this::openWal
+                                : visitor -> sabotaged(Objects.requireNonNull(slotWals.get(name)))))
+                .toList()));
+    }
+
+    private CompletableFuture<Void> openSlots(String lane) {
+        WalBuckets buckets = world.buckets();
+        boolean isS3 = lane.equals(S3_LANE);
+        List<SimBucket> stores = buckets == null ? List.of() : isS3 ? buckets.own() : buckets.express();
+        S3WalConfig settings = s3Config(isS3 ? place.brokerEpoch : WalEpochs.express(place.brokerEpoch));
+        return S3Wal.open(
+                        settings,
+                        walStores,
+                        stores.stream().map(SimBucket::uri).toList(),
+                        ports.wals(),
+                        slotFormat(),
+                        slotServices())
+                .thenAccept(slots -> slotWals.put(lane, slots));
+    }
+
+    private CompletableFuture<Void> shutdown(S3Wal slots) {
+        WalBuckets buckets = world.buckets();
+        if (buckets != null) {
+            buckets.audit().closing(place.brokerId, slots.brokerEpoch());
+        }
+        return slots.shutdown();
     }
 
     /** Closing does not wait, since the lane takes virtual time for it. */
@@ -158,9 +229,15 @@ public final class ProcessStorage {
         WriteAheadLog lane = new ForwardingWal(slots) {
             @Override
             public void close() {
-                slots.shutdown();
+                shutdown(slots);
             }
         };
+        WalBuckets buckets = world.buckets();
+        if (buckets != null && WalEpochs.isExpress(slots.brokerEpoch()) && world.cluster() instanceof StorageCluster) {
+            // This cluster has no sessions, so the lease is modeled.
+            long leaseLeftMs = random.chance(0.7) ? buckets.leaseMs : random.between(0, buckets.leaseMs);
+            lane = new LeasedWal(world, lane, place.brokerId, slots.brokerEpoch(), leaseLeftMs);
+        }
         return world.sabotage.wal(lane, process, random.fork());
     }
 
@@ -168,10 +245,10 @@ public final class ProcessStorage {
         return new S3WalServices(process, process, process.pool(), random.fork(), meters);
     }
 
-    private S3WalConfig s3Config() {
+    private S3WalConfig s3Config(long walEpoch) {
         return new S3WalConfig(
                 place.brokerId,
-                place.brokerEpoch,
+                walEpoch,
                 new S3WalConfig.Batching(
                         (int) random.between(4096, 20_000), 5, (int) random.between(5, 100), 60, 20, 8),
                 new S3WalConfig.Flight((int) random.between(1, 6), 64_000, 50, 1 << 20, 3, 1_000),
@@ -231,7 +308,7 @@ public final class ProcessStorage {
     private SealedWals sealedWals() {
         return new SealedWals(
                 new SealedWals.Bounds(READ_AHEAD_SLOTS, 64_000),
-                WalStores.of(objects),
+                walStores,
                 world.sabotage.catalog(ports.catalog()),
                 ports.wals(),
                 slotFormat(),
@@ -275,12 +352,8 @@ public final class ProcessStorage {
         if (running != null) {
             running.close();
         }
-        S3Wal slots = s3Wal;
-        if (slots == null) {
-            closeStreams();
-        } else {
-            slots.shutdown().whenComplete((nothing, error) -> closeStreams());
-        }
+        CompletableFuture.allOf(slotWals.values().stream().map(this::shutdown).toArray(CompletableFuture<?>[]::new))
+                .whenComplete((nothing, error) -> closeStreams());
     }
 
     private void closeStreams() {

@@ -7,6 +7,7 @@ import io.freshet.storage.read.SegmentReader;
 import io.freshet.wal.WriteAheadLog;
 import io.freshet.wal.s3.SlotFormat;
 import io.freshet.wal.s3.WalCatalog;
+import io.freshet.wal.s3.WalStores;
 
 /**
  * Where tests break the product on purpose, to see that the simulator finds it: wrappers around its ports. This one breaks
@@ -53,6 +54,16 @@ public class Sabotage {
     /** Whether brokers recognize a marker that arrives after its retry. */
     public boolean ordersMarkers() {
         return true;
+    }
+
+    /** Whether a store that was emptied is recognized by its mark. */
+    public boolean checksMarks() {
+        return true;
+    }
+
+    /** The stores that the WALs of a process are given, in a run with {@link WalBuckets}. */
+    public WalStores walStores(WalStores real, World world, SimProcess process) {
+        return real;
     }
 
     /** The format of S3 WALs' slots that storage is given. */

@@ -66,6 +66,11 @@ final class SimBroker {
     }
 
     void crash() {
+        crash(0);
+    }
+
+    /** @param downMs the minimum time until it restarts */
+    void crash(long downMs) {
         Incarnation running = current;
         if (running == null) {
             return;
@@ -75,7 +80,7 @@ final class SimBroker {
         if (random.chance(0.5)) {
             disk.losePower();
         }
-        world.process.after(random.between(50, 4_000), "restart", this::startIfDown);
+        world.process.after(downMs + random.between(50, 4_000), "restart", this::startIfDown);
     }
 
     void stopCleanly() {

@@ -33,7 +33,7 @@ public final class SimMain {
         Options options = Options.parse(arguments);
         if (options == null) {
             System.err.println("Usage: freshet-sim [--seeds N] [--minutes M] [--threads T] [--first S]"
-                    + " [--kind storage|quorum|whole|operator|zones|registry|all]"
+                    + " [--kind storage|express|quorum|whole|operator|zones|registry|all]"
                     + " [--mistake M] | --seed S [--kind ...] [--quiet]\nMistakes: "
                     + List.of(MistakeKind.values()));
             System.exit(2);
@@ -46,6 +46,7 @@ public final class SimMain {
     /** What is simulated. */
     private enum Kind {
         STORAGE,
+        EXPRESS,
         QUORUM,
         WHOLE,
         OPERATOR,
@@ -56,6 +57,7 @@ public final class SimMain {
         Outcome run(long seed, @Nullable MistakeKind mistake, StatePool states, @Nullable Consumer<String> trace) {
             return switch (this) {
                 case STORAGE -> Simulation.run(seed, Sabotage.NONE, states, trace);
+                case EXPRESS -> Simulation.runOnBuckets(seed, Sabotage.NONE, states, trace);
                 case QUORUM -> QuorumSimulation.run(seed, QuorumSabotage.NONE, states, trace);
                 case WHOLE -> WholeSimulation.run(seed, QuorumSabotage.NONE, Sabotage.NONE, states, trace);
                 case OPERATOR ->

@@ -178,6 +178,10 @@ final class SimQuorum implements MetadataLog {
         state.apply(List.of(batch).iterator());
         world.time.note(process, "commits up to", batch.lastOffset(), records.size());
         world.time.say(process, () -> "commits " + records);
+        WalBuckets buckets = world.buckets();
+        if (buckets != null) {
+            buckets.audit().committed(state.image());
+        }
         followers.forEach(SimFollower::onCommit);
     }
 

@@ -23,8 +23,15 @@ public final class SimStore {
     /** Objects that somebody has deleted by mistake. */
     private final Map<String, StoredObject> lost = new HashMap<>();
 
+    private Watcher watcher = (key, bytes) -> {};
     private long listRequests;
     private long stormEndsMs;
+
+    /** Is notified of each put, and of each deletion of an existing object. */
+    interface Watcher {
+        /** @param bytes null for a deletion */
+        void changed(String key, byte @Nullable [] bytes);
+    }
 
     public SimStore(SimTime time) {
         this.time = time;
@@ -34,6 +41,17 @@ public final class SimStore {
     public SimStore copy() {
         SimStore copy = new SimStore(time);
         copy.objects.putAll(objects);
+        return copy;
+    }
+
+    void watch(Watcher newWatcher) {
+        watcher = newWatcher;
+    }
+
+    /** Another store with the same watcher and no objects. */
+    SimStore emptyCopy() {
+        SimStore copy = new SimStore(time);
+        copy.watcher = watcher;
         return copy;
     }
 
@@ -69,11 +87,14 @@ public final class SimStore {
 
     public void put(String key, byte[] bytes, String nonce) {
         objects.put(key, new StoredObject(bytes, nonce, time.wallMs()));
+        watcher.changed(key, bytes);
     }
 
     public void delete(String key) {
         lost.remove(key);
-        objects.remove(key);
+        if (objects.remove(key) != null) {
+            watcher.changed(key, null);
+        }
     }
 
     /** All requests are refused for {@code ms}. */

@@ -4,6 +4,7 @@ package io.freshet.tests.sim;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -20,22 +21,38 @@ import org.jspecify.annotations.Nullable;
 final class Simulation {
     private static final long STEP_MS = 250;
     private static final long HEAL_LIMIT_MS = 120_000;
+    private static final long LEASE_MS = 2_000;
 
     private final World world;
     private final Chaos chaos;
+    private final @Nullable BucketChaos bucketChaos;
     private final List<SimProducer> producers = new ArrayList<>();
     private final List<SimConsumer> consumers = new ArrayList<>();
 
-    private Simulation(long seed, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
-        this.world = new World(seed, sabotage, states, trace);
+    private boolean needsOperator;
+
+    private Simulation(
+            long seed, boolean hasBuckets, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
+        this.world = new World(seed, hasBuckets ? WalBuckets.LANES : World.LANES, sabotage, states, trace);
         world.found(new SimQuorum(world, states.lend()));
         this.chaos = new Chaos(world);
+        this.bucketChaos = hasBuckets ? new BucketChaos(world, world.addBuckets(LEASE_MS), STEP_MS) : null;
     }
 
     /** Runs one seed. An exception that the product throws where it must not counts as a violation. */
     static Outcome run(long seed, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
+        return run(seed, false, sabotage, states, trace);
+    }
+
+    /** A short run with dense faults, whose WALs are express WALs or have a store of their own. */
+    static Outcome runOnBuckets(long seed, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
+        return run(seed, true, sabotage, states, trace);
+    }
+
+    private static Outcome run(
+            long seed, boolean hasBuckets, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
         try {
-            Simulation simulation = new Simulation(seed, sabotage, states, trace);
+            Simulation simulation = new Simulation(seed, hasBuckets, sabotage, states, trace);
             try {
                 simulation.run();
             } catch (RuntimeException | AssertionError e) {
@@ -73,7 +90,7 @@ final class Simulation {
     }
 
     private boolean isFine() {
-        return world.ledger.violation() == null;
+        return world.ledger.violation() == null && !needsOperator;
     }
 
     /** New partitions go to brokers that have said that they are ready. */
@@ -94,7 +111,10 @@ final class Simulation {
     }
 
     private void found() {
-        int brokers = 1 + world.random.below(4);
+        if (bucketChaos != null) {
+            bucketChaos.beforeOpening();
+        }
+        int brokers = bucketChaos == null ? 1 + world.random.below(4) : 2 + world.random.below(3);
         int partitions = 1 + world.random.below(5);
         int walBytes = 8192 + 4096 * (int) world.random.between(16, 60);
         for (int id = 0; id < brokers; id++) {
@@ -139,7 +159,11 @@ final class Simulation {
 
     private void use() {
         chaos.start();
-        long endMs = world.time.nowMs() + world.random.between(5_000, 30_000);
+        if (bucketChaos != null) {
+            bucketChaos.start();
+            new TakeoverChaos(world, Objects.requireNonNull(world.buckets()), bucketChaos, chaos).start();
+        }
+        long endMs = world.time.nowMs() + world.random.between(5_000, bucketChaos == null ? 30_000 : 15_000);
         while (world.time.nowMs() < endMs && isFine()) {
             world.time.runUntilMs(world.time.nowMs() + STEP_MS);
             if (world.random.chance(0.02)) {
@@ -151,6 +175,9 @@ final class Simulation {
     private void heal() {
         new Audit(world).nothingIsLost();
         chaos.end();
+        if (bucketChaos != null) {
+            bucketChaos.end();
+        }
         producers.forEach(SimProducer::stop);
         runUntil(
                 HEAL_LIMIT_MS,
@@ -183,6 +210,9 @@ final class Simulation {
                 .filter(CompletableFuture::isCompletedExceptionally)
                 .findFirst()
                 .ifPresent(failed -> world.ledger.violated("An upload fails after everything is healed: " + failed));
+        if (!isFine()) {
+            return;
+        }
         consumers.forEach(SimConsumer::stop);
         world.time.runUntilMs(world.time.nowMs() + World.MAX_LATE_MS + 2 * world.orphanGraceMs);
         runUntil(HEAL_LIMIT_MS, () -> leftOver() == null, () -> String.valueOf(leftOver()));
@@ -204,6 +234,14 @@ final class Simulation {
     private void runUntil(long limitMs, BooleanSupplier condition, Supplier<String> otherwise) {
         long endMs = world.time.nowMs() + limitMs;
         while (!condition.getAsBoolean() && isFine()) {
+            WalBuckets buckets = world.buckets();
+            if (buckets != null && world.swarm.isHealed() && buckets.needsOperator()) {
+                // Nothing may be guessed meanwhile: the ledger and the audit keep watching.
+                world.counts.add("WAL has lost two stores and waits for an operator");
+                world.time.runUntilMs(world.time.nowMs() + 5 * LEASE_MS);
+                needsOperator = true;
+                return;
+            }
             if (world.time.nowMs() >= endMs) {
                 world.ledger.violated("After " + limitMs + " ms, " + otherwise.get());
                 return;

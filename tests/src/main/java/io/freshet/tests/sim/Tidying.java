@@ -1,33 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim;
 
+import io.freshet.objectstore.ObjectStore;
 import io.freshet.storage.compact.CompactionConfig;
 import io.freshet.storage.compact.CompactionParts;
 import io.freshet.storage.compact.CompactionService;
 import io.freshet.storage.reclaim.SweepParts;
 import io.freshet.storage.reclaim.WalSweeper;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What keeps the store tidy beside a process's streams: compaction, and sweeping the slots of S3 WALs. */
 final class Tidying implements AutoCloseable {
-    private final WalSweeper slots;
+    private final List<WalSweeper> slots = new ArrayList<>();
     private final @Nullable CompactionService compaction;
 
     Tidying(World world, ProcessStorage storage, ProcessStorage.Place place) {
         SimProcess process = place.process();
         QuorumPorts ports = storage.ports();
-        this.slots = new WalSweeper(
-                new SweepParts(
-                        storage.objects(),
-                        ports.metadata()::catchUp,
-                        process,
-                        process,
-                        storage.meters(),
-                        world.orphanGraceMs / 20,
-                        world.orphanGraceMs,
-                        place.brokerId()),
-                ports.wals()::wals);
+        for (ObjectStore store : storage.slotStores()) {
+            slots.add(new WalSweeper(
+                    new SweepParts(
+                            store,
+                            ports.metadata()::catchUp,
+                            process,
+                            process,
+                            storage.meters(),
+                            world.orphanGraceMs / 20,
+                            world.orphanGraceMs,
+                            place.brokerId()),
+                    ports.wals()::wals));
+        }
         this.compaction = world.compacts ? compaction(world, storage, place) : null;
     }
 
@@ -65,6 +70,6 @@ final class Tidying implements AutoCloseable {
         if (compaction != null) {
             compaction.close();
         }
-        slots.close();
+        slots.forEach(WalSweeper::close);
     }
 }

@@ -5,6 +5,7 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.Manifests;
 import io.freshet.tests.sim.Ledger.Known;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -56,11 +57,11 @@ public final class WalAudit {
         boolean goesOn = true;
         while (goesOn && (!wal.isSealed() || slot < wal.sealedEndSlot())) {
             String key = ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), slot);
-            SimStore.StoredObject object = world.store.getOrLost(key);
+            byte[] object = bytes(wal, key);
             world.ledger.check(object != null || !wal.isSealed(), () -> "Slot " + key + " of " + wal + " is gone");
             List<ObjectFile.Segment> segments = List.of();
             if (object != null) {
-                ObjectFile file = ObjectFile.read(key, object.bytes(), -1);
+                ObjectFile file = ObjectFile.read(key, object, -1);
                 segments = file.segments();
                 segments.forEach(segment -> found.computeIfAbsent(segment.streamId(), stream -> new HashSet<>())
                         .addAll(SimBatches.all(file.content(segment), world.ledger, key)));
@@ -70,10 +71,26 @@ public final class WalAudit {
         }
     }
 
+    private byte @Nullable [] bytes(WalState wal, String key) {
+        WalBuckets buckets = world.buckets();
+        if (buckets != null && !wal.placement().isMain()) {
+            return buckets.slot(wal, key);
+        }
+        SimStore.StoredObject object = world.store.getOrLost(key);
+        return object == null ? null : object.bytes();
+    }
+
     /** When everything is committed nothing is needed but fences: what is there besides, null if nothing. */
     @Nullable
     public String leftOver() {
-        for (String key : world.store.objects().tailMap(ObjectKeys.WAL_PREFIX).keySet()) {
+        List<String> keys = new ArrayList<>(
+                world.store.objects().tailMap(ObjectKeys.WAL_PREFIX).keySet());
+        WalBuckets buckets = world.buckets();
+        if (buckets != null) {
+            buckets.all()
+                    .forEach(bucket -> keys.addAll(bucket.contents().objects().keySet()));
+        }
+        for (String key : keys) {
             Optional<ObjectKeys.Slot> slot = ObjectKeys.slot(key);
             if (slot.isPresent()) {
                 WalState wal = manifests.wals(slot.get().brokerId()).stream()

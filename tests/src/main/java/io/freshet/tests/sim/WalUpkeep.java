@@ -4,7 +4,6 @@ package io.freshet.tests.sim;
 import io.freshet.common.stream.StreamState;
 import io.freshet.wal.s3.WalReclaim;
 import io.freshet.wal.s3.WalSealer;
-import io.freshet.wal.s3.WalStores;
 import java.util.OptionalLong;
 
 /** What a broker does with S3 WALs that others wrote: ends those of the dead, and frees the sealed ones. */
@@ -20,14 +19,14 @@ public final class WalUpkeep implements AutoCloseable {
                 WalSealer.Config.of(brokerId),
                 ports.catalog(),
                 ports.catalog(),
-                WalStores.of(storage.objects()),
+                storage.walStores(),
                 ports.wals(),
                 storage.slotFormat(),
                 storage.slotServices());
         this.reclaim = new WalReclaim(
                 new WalReclaim.Config(RECLAIM_PERIOD_MS, World.FENCE_RETENTION_MS),
                 new WalReclaim.Parts(
-                        WalStores.of(storage.objects()),
+                        storage.walStores(),
                         storage.slotFormat(),
                         ports.catalog(),
                         ports.wals(),

@@ -15,7 +15,7 @@ public final class World {
     /** How long a dead WAL's fence lies: longer than a zombie lives and a request travels. */
     public static final long FENCE_RETENTION_MS = 30_000;
 
-    private static final List<List<String>> LANES =
+    static final List<List<String>> LANES =
             List.of(List.of("block"), List.of("s3"), List.of("s3"), List.of("block", "s3"), List.of("s3", "block"));
 
     /** Age from which an object that the quorum does not know is garbage: twice as long as a commit may be under way, and more. */
@@ -45,6 +45,7 @@ public final class World {
     public final List<SimBroker> brokers = new ArrayList<>();
     private @Nullable SimQuorum quorum;
     private @Nullable Cluster cluster;
+    private @Nullable WalBuckets buckets;
     private int processes;
 
     /**
@@ -60,10 +61,15 @@ public final class World {
             long orphanGraceMs) {}
 
     /** The storage of brokers whose quorum is {@link SimQuorum}. */
-    public World(long seed, Sabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
+    public World(
+            long seed,
+            List<List<String>> lanes,
+            Sabotage sabotage,
+            StatePool states,
+            @Nullable Consumer<String> trace) {
         this(
                 new Ground(new SimTime(trace), new SimRandom(seed), new FaultCounts(), null, 10_000),
-                LANES,
+                lanes,
                 sabotage,
                 states);
     }
@@ -92,7 +98,19 @@ public final class World {
 
     /** Whether others can read all that a dead broker has left. */
     public boolean allowsTakeover() {
-        return lanes.equals(List.of("s3")) && brokers.size() > 1;
+        return !lanes.contains("block") && brokers.size() > 1;
+    }
+
+    /** Puts the WALs into stores of their own. Call it before a broker starts. */
+    public WalBuckets addBuckets(long leaseMs) {
+        WalBuckets added = new WalBuckets(this, leaseMs);
+        buckets = added;
+        return added;
+    }
+
+    /** Null in a run whose slots are all in {@link #store}. */
+    public @Nullable WalBuckets buckets() {
+        return buckets;
     }
 
     public SimQuorum quorum() {

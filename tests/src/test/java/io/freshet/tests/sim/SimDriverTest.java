@@ -44,7 +44,7 @@ class SimDriverTest {
 
     private static World worldThatDamagesReads(StatePool states) {
         for (long seed = 1; ; seed++) {
-            World world = new World(seed, Sabotage.NONE, states, null);
+            World world = new World(seed, World.LANES, Sabotage.NONE, states, null);
             if (world.swarm.readIsCorrupt > 0.02 && world.swarm.readFails == 0 && world.swarm.readIsTruncated == 0) {
                 return world;
             }

@@ -95,7 +95,8 @@ final class WalOpening {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "Broker " + config.brokerId() + " epoch " + registration()
-                            + " has already opened its WAL, and slots are never overwritten; the broker must re-register");
+                            + " has already opened its " + (wal.isExpress() ? "express" : "S3")
+                            + " WAL, and slots are never overwritten; the broker must re-register");
         }
     }
 }
