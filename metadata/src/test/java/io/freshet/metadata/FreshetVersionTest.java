@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.stream.WalPlacement;
+import io.freshet.common.stream.WalStore;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.ClusterController.BrokerSpec;
 import io.freshet.metadata.ClusterController.ControllerSpec;
@@ -72,6 +74,10 @@ class FreshetVersionTest {
                             upgraded.controller.swapCatalogEntries(List.of(new EntryChange("t", null, "there")))))
                     .isInstanceOf(FreshetException.class)
                     .hasMessageContaining("upgrade --feature freshet.version=3");
+            WalPlacement own = new WalPlacement(1, List.of(new WalStore("s3://wal", "mark")));
+            assertThatThrownBy(() ->
+                            TestNode.get(upgraded.controller.placeWal(TestNode.NODE_ID, upgraded.brokerEpoch, own)))
+                    .hasMessageContaining("upgrade --feature freshet.version=4");
         }
         try (TestNode back = start(OLD).register()) {
             assertThat(level(back)).isEqualTo(FreshetVersion.SINGLE);

@@ -10,8 +10,10 @@ import io.freshet.common.stream.SegmentReplacement;
 import io.freshet.common.stream.SegmentReplacement.NewObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.StreamState;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
+import io.freshet.common.stream.WalStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -175,7 +177,11 @@ final class RandomChanges {
         int choice = random.nextInt(5);
         if (wals.isEmpty() || choice == 0) {
             node.register();
-            TestNode.get(node.controller.openWal(TestNode.NODE_ID, node.brokerEpoch));
+            WalPlacement own = new WalPlacement(1, List.of(new WalStore("s3://wal", "mark " + node.brokerEpoch)));
+            TestNode.get(
+                    wals.size() % 2 == 0
+                            ? node.controller.placeWal(TestNode.NODE_ID, node.brokerEpoch, own)
+                            : node.controller.openWal(TestNode.NODE_ID, node.brokerEpoch));
             return;
         }
         WalState wal = wals.get(random.nextInt(wals.size()));

@@ -6,8 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
+import io.freshet.common.stream.WalStore;
+import io.freshet.metadata.ClusterController.BrokerSpec;
+import io.freshet.metadata.ClusterController.Endpoint;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -160,6 +165,56 @@ class WalCommandsTest {
         run(quorum.trimWal(BROKER, older, 1));
         run(quorum.retireWal(BROKER, older));
         requireKind(ErrorKind.FENCED, quorum.openWal(BROKER, node.brokerEpoch));
+    }
+
+    private static WalPlacement placement(int version, String mark) {
+        return new WalPlacement(
+                version,
+                List.of(new WalStore("s3://a", mark), new WalStore("s3://b", "b"), new WalStore("s3://c", "")));
+    }
+
+    @Test
+    void keepsTheNewestPlacementOfTheSameStores() {
+        long express = WalEpochs.express(epoch);
+        requireKind(ErrorKind.INVALID, quorum.placeWal(BROKER, epoch, placement(1, "first")));
+        requireKind(ErrorKind.INVALID, quorum.placeWal(BROKER, express, placement(0, "first")));
+        run(quorum.placeWal(BROKER, express, placement(1, "first")));
+        run(quorum.placeWal(BROKER, express, placement(3, "third")));
+        run(quorum.placeWal(BROKER, express, placement(2, "late")));
+        WalStore other = new WalStore("s3://other", "x");
+        requireKind(
+                ErrorKind.INVALID, quorum.placeWal(BROKER, express, new WalPlacement(4, List.of(other, other, other))));
+        run(quorum.trimWal(BROKER, express, 2));
+        run(quorum.sealWal(new WalSeal(BROKER, express, 5, Map.of())));
+        requireKind(ErrorKind.FENCED, quorum.placeWal(BROKER, express, placement(4, "sealed")));
+        assertThat(node.node.manifests().wals(BROKER))
+                .containsExactly(new WalState(BROKER, express, 2, 5, placement(3, "third")));
+    }
+
+    @Test
+    void onlyAnUnfencedOwnerChangesAMark() {
+        long express = WalEpochs.express(epoch);
+        run(quorum.placeWal(BROKER, express, placement(1, "first")));
+        BrokerSpec restarted = new BrokerSpec(
+                BROKER, Uuid.randomUuid(), List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "localhost", 9092)), null);
+        long fenced =
+                WalEpochs.express(TestNode.get(quorum.registerBroker(restarted)).brokerEpoch());
+        requireKind(ErrorKind.FENCED, quorum.placeWal(BROKER, express, placement(2, "replaced")));
+        run(quorum.placeWal(BROKER, fenced, placement(1, "first")));
+        requireKind(ErrorKind.UNAVAILABLE, quorum.placeWal(BROKER, fenced, placement(2, "fenced")));
+    }
+
+    @Test
+    void retiringAnExpressWalDoesNotCloseTheOtherLane() {
+        long express = WalEpochs.express(epoch);
+        run(quorum.placeWal(BROKER, express, placement(1, "first")));
+        run(quorum.sealWal(new WalSeal(BROKER, express, 0, Map.of())));
+        run(quorum.retireWal(BROKER, express));
+        requireKind(ErrorKind.FENCED, quorum.placeWal(BROKER, express, placement(1, "first")));
+        run(quorum.openWal(BROKER, epoch));
+        assertThat(node.node.manifests().wals(BROKER))
+                .extracting(WalState::brokerEpoch)
+                .containsExactly(epoch);
     }
 
     private static void run(CompletableFuture<Void> command) {

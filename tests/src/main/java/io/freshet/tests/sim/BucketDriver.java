@@ -75,7 +75,7 @@ final class BucketDriver implements StoreDriver {
             Body sent = Body.of(List.of(ByteBuffer.wrap(body.toArray())));
             whenLinkIsUp(() -> {
                 world.counts.add("put arrives after its link is restored");
-                request.apply(sentTo, sent);
+                request.apply(sentTo, sent).exceptionally(unheard -> null);
             });
         }
         return send(target -> request.apply(target, body)).whenComplete((done, error) -> {

@@ -191,7 +191,12 @@ public final class ExpressAudit {
             }
             Wal wal = facts(state);
             BrokerRegistration owner = image.cluster().broker(state.brokerId());
-            if (owner == null || owner.epoch() != state.registration() || state.isSealed()) {
+            boolean hasEnded = world.cluster()
+                    .manifests()
+                    .member(state.brokerId())
+                    .filter(member -> member.brokerEpoch() == state.registration() && member.hasEnded())
+                    .isPresent();
+            if (owner == null || owner.epoch() != state.registration() || hasEnded || state.isSealed()) {
                 wal.orphanedAtMs = Math.min(wal.orphanedAtMs, world.time.nowMs());
             }
             if (state.placement().version() > wal.placementVersion) {

@@ -33,7 +33,7 @@ public final class SimMain {
         Options options = Options.parse(arguments);
         if (options == null) {
             System.err.println("Usage: freshet-sim [--seeds N] [--minutes M] [--threads T] [--first S]"
-                    + " [--kind storage|express|quorum|whole|operator|zones|registry|all]"
+                    + " [--kind storage|express|quorum|whole|operator|zones|whole-express|zones-express|registry|all]"
                     + " [--mistake M] | --seed S [--kind ...] [--quiet]\nMistakes: "
                     + List.of(MistakeKind.values()));
             System.exit(2);
@@ -51,6 +51,8 @@ public final class SimMain {
         WHOLE,
         OPERATOR,
         ZONES,
+        WHOLE_EXPRESS,
+        ZONES_EXPRESS,
         REGISTRY;
 
         /** @param mistake what operators do wrong; null if the seed is to say so */
@@ -64,13 +66,17 @@ public final class SimMain {
                     WholeSimulation.runWithMistake(
                             seed, mistake == null ? MistakeKind.of(seed) : mistake, states, trace);
                 case ZONES -> WholeSimulation.runWithZones(seed, states, trace);
+                case WHOLE_EXPRESS -> WholeSimulation.runOnBuckets(seed, false, states, trace);
+                case ZONES_EXPRESS -> WholeSimulation.runOnBuckets(seed, true, states, trace);
                 case REGISTRY -> RegistrySimulation.run(seed, states, trace);
             };
         }
 
         /** {@code all} means one after the other, with the same seed. */
         static List<Kind> parse(String name) {
-            return name.equals("all") ? List.of(values()) : List.of(valueOf(name.toUpperCase(Locale.ROOT)));
+            return name.equals("all")
+                    ? List.of(values())
+                    : List.of(valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_')));
         }
     }
 
@@ -147,7 +153,7 @@ public final class SimMain {
     private static void print(PrintStream out, Kind kind, Outcome outcome) {
         out.printf(
                 "%s seed %d: %s; %d events, %d batches acknowledged, %d consumed, trace %016x%n",
-                kind.name().toLowerCase(Locale.ROOT),
+                kind.name().toLowerCase(Locale.ROOT).replace('_', '-'),
                 outcome.seed(),
                 outcome.violation() == null ? "fine" : "VIOLATED: " + outcome.violation(),
                 outcome.events(),

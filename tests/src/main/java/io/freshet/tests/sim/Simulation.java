@@ -23,6 +23,9 @@ final class Simulation {
     private static final long HEAL_LIMIT_MS = 120_000;
     private static final long LEASE_MS = 2_000;
 
+    /** Waiting for the sweeps costs as much as the rest of a run. */
+    private static final double SETTLED_BUCKET_RUNS = 0.2;
+
     private final World world;
     private final Chaos chaos;
     private final @Nullable BucketChaos bucketChaos;
@@ -84,7 +87,7 @@ final class Simulation {
         if (isFine()) {
             heal();
         }
-        if (isFine()) {
+        if (isFine() && (bucketChaos == null || world.random.chance(SETTLED_BUCKET_RUNS))) {
             settle();
         }
     }

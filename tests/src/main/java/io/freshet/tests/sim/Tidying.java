@@ -28,7 +28,7 @@ final class Tidying implements AutoCloseable {
                             process,
                             process,
                             storage.meters(),
-                            world.orphanGraceMs / 20,
+                            world.orphanGraceMs / (world.buckets() == null ? 20 : 4),
                             world.orphanGraceMs,
                             place.brokerId()),
                     ports.wals()::wals));

@@ -10,7 +10,9 @@ import io.freshet.common.stream.WalState;
 import io.freshet.common.stream.WalStore;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * one. Recoverers that see different stores can find different possible ends. The first end in the cluster's object store counts.
  *
  * <p>If a fenced store loses its contents, the owner can get a second copy after all. A third fence prevents that. With only two
- * fences, the end is therefore not written before the owner's lease has expired.
+ * fences, the end is therefore not written before the owner's lease has expired and both stores have shown their marks again.
  *
  * <p>One instance makes one attempt. Used by tasks only.
  */
@@ -128,32 +130,56 @@ final class ExpressEnd {
 
     private final class Fencing {
         private final CompletableFuture<Boolean> result = new CompletableFuture<>();
-        private int fences;
+        private final List<SlotPlace> fenced = new ArrayList<>();
         private int failures;
 
         CompletableFuture<Boolean> run(SlotName name) {
             Scheduler.Cancellable deadline = retries.after(FENCE_DEADLINE_MS, () -> {
-                if (fences < WalPlacement.EXPRESS_QUORUM) {
+                if (fenced.size() < WalPlacement.EXPRESS_QUORUM) {
                     result.completeExceptionally(tooFewStores());
                 }
             });
-            slots.stores().forEach(store -> store.fence(name).whenComplete(this::answered));
+            slots.stores()
+                    .forEach(store ->
+                            store.fence(name).whenComplete((isFenced, error) -> answered(store, isFenced, error)));
             return result.whenComplete((isEnd, error) -> deadline.cancel());
         }
 
-        private void answered(Boolean isFenced, @Nullable Throwable error) {
+        private void answered(SlotPlace store, Boolean isFenced, @Nullable Throwable error) {
             if (error != null) {
                 if (WalPlacement.EXPRESS_STORES - ++failures < WalPlacement.EXPRESS_QUORUM) {
                     result.completeExceptionally(tooFewStores());
                 }
             } else if (!isFenced) {
                 result.complete(false);
-            } else if (++fences == WalPlacement.EXPRESS_STORES) {
-                result.complete(true);
-            } else if (fences == WalPlacement.EXPRESS_QUORUM) {
-                long elapsedMs = TimeUnit.NANOSECONDS.toMillis(parts.clock.nanoTime() - startedAtNs);
-                retries.after(Math.max(0, parts.stores.ownerLeaseMs() - elapsedMs), () -> result.complete(true));
+            } else {
+                fenced.add(store);
+                count();
             }
+        }
+
+        private void count() {
+            if (fenced.size() == WalPlacement.EXPRESS_STORES) {
+                result.complete(true);
+            } else if (fenced.size() == WalPlacement.EXPRESS_QUORUM) {
+                long elapsedMs = TimeUnit.NANOSECONDS.toMillis(parts.clock.nanoTime() - startedAtNs);
+                retries.after(Math.max(0, parts.stores.ownerLeaseMs() - elapsedMs), this::confirm);
+            }
+        }
+
+        /** The lease has expired. If both stores still have their marks, their fences were in place for as long as it lasted. */
+        private void confirm() {
+            if (result.isDone()) {
+                return;
+            }
+            CompletableFuture.allOf(fenced.stream().map(SlotPlace::confirmMark).toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((confirmed, error) -> {
+                        if (error == null) {
+                            result.complete(true);
+                        } else {
+                            result.completeExceptionally(tooFewStores());
+                        }
+                    });
         }
     }
 

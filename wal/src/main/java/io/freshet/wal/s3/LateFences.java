@@ -7,11 +7,14 @@ import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Puts the fence of a sealed express WAL into the stores that were unavailable during the takeover or have lost their contents since,
@@ -19,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  * only.
  */
 final class LateFences {
-    private static final long RETRY_MS = 30_000;
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final WalStores stores;
     private final WalRegistry registry;
@@ -28,6 +31,8 @@ final class LateFences {
 
     /** Those that are done, in progress or waiting for a retry. */
     private final Set<Fence> handled = new HashSet<>();
+
+    private final Map<Fence, Long> failedAtNs = new HashMap<>();
 
     private record Fence(SlotKey key, String uri) {}
 
@@ -38,7 +43,7 @@ final class LateFences {
         this.retries = retries;
     }
 
-    void look(List<WalState> wals) {
+    void look(List<WalState> wals, long nowNs) {
         Set<Fence> needed = new LinkedHashSet<>();
         for (WalState wal : wals) {
             if (wal.isExpress() && wal.isSealed()) {
@@ -46,11 +51,18 @@ final class LateFences {
                 wal.placement().stores().forEach(store -> needed.add(new Fence(end, store.uri())));
             }
         }
+        failedAtNs.entrySet().removeIf(failed -> {
+            boolean isDue = nowNs - failed.getValue() >= RETRY_NS;
+            if (isDue) {
+                handled.remove(failed.getKey());
+            }
+            return isDue;
+        });
         handled.retainAll(needed);
         for (Fence fence : needed) {
             if (handled.add(fence)) {
                 retries.repeat(1, () -> put(fence)).exceptionally(error -> {
-                    retries.after(RETRY_MS, () -> handled.remove(fence));
+                    failedAtNs.put(fence, nowNs);
                     return null;
                 });
             }

@@ -274,6 +274,9 @@ public final class S3Wal implements WriteAheadLog {
         tasks.execute(() -> lane.shutdown(config.flight().closeTimeoutMs())
                 .thenCompose(ended -> noteEnd())
                 .whenComplete((ended, error) -> {
+                    if (watch != null) {
+                        watch.stop();
+                    }
                     metrics.close();
                     done.complete(null);
                 }));

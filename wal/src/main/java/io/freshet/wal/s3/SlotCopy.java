@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * which is resolved by reading the slot back. Used by the lane only.
  */
 final class SlotCopy {
+    /** At most 800 ms, so that writes resume soon after a second store has returned. */
+    private static final int MAX_EXPRESS_BACKOFF_STEP = 4;
+
     private final SlotWrite slot;
     private final SlotWrite.Context context;
     private final SlotTarget target;
@@ -159,7 +162,7 @@ final class SlotCopy {
             failures++;
             slot.copyFailed(cause, failures);
             context.metrics().retried();
-            retryAfter(failures);
+            retryAfter(context.targets().all().size() > 1 ? Math.min(failures, MAX_EXPRESS_BACKOFF_STEP) : failures);
         }
     }
 

@@ -100,8 +100,9 @@ final class SlotDeletions {
         failures++;
         if (failures == 1 || failures % 60 == 0) {
             LOG.warn(
-                    "Failed to delete {} trimmed slots of the S3 WAL ({}); will retry",
+                    "Failed to delete {} trimmed slots from {} ({}); will retry",
                     left.size(),
+                    store.describe(),
                     outcome == null
                             ? FreshetException.of(java.util.Objects.requireNonNull(error))
                                     .getMessage()

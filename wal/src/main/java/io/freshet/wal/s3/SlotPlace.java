@@ -66,6 +66,11 @@ final class SlotPlace {
         return retries.verified(TRIES, () -> StoreMarks.verify(store(), store));
     }
 
+    /** Fails unless the store still has its mark. */
+    CompletableFuture<Void> confirmMark() {
+        return noting(verifyMark());
+    }
+
     CompletableFuture<Void> list(long fromSlot) {
         return noting(verified.thenCompose(
                         done -> new SlotListing(store(), retries).list(wal.brokerId(), wal.brokerEpoch(), fromSlot))

@@ -4,6 +4,7 @@ package io.freshet.wal.s3;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore;
@@ -45,7 +46,7 @@ final class StoreClaims {
             return CompletableFuture.completedFuture(WalPlacement.MAIN);
         }
         if (uris.size() > 1) {
-            retries.after(DEADLINE_MS, this::complete);
+            completeAfter(DEADLINE_MS);
         }
         for (int i = 0; i < uris.size(); i++) {
             int index = i;
@@ -72,8 +73,13 @@ final class StoreClaims {
         if (answers == uris.size()) {
             complete();
         } else if (answers == WalPlacement.EXPRESS_QUORUM) {
-            retries.after(THIRD_STORE_MS, this::complete);
+            completeAfter(THIRD_STORE_MS);
         }
+    }
+
+    private void completeAfter(long delayMs) {
+        Scheduler.Cancellable timer = retries.after(delayMs, this::complete);
+        result.whenComplete((placement, error) -> timer.cancel());
     }
 
     private void complete() {

@@ -18,6 +18,9 @@ import java.util.concurrent.CompletableFuture;
  * never gets the same one again. So a store that holds a mark now has kept everything that was written to it under that mark.
  */
 public final class StoreMarks {
+    /** The first put creates the mark. The second one also succeeds if the store is emptied in between. */
+    private static final int PUTS = 3;
+
     private StoreMarks() {}
 
     /** Empty if the store has no mark. */
@@ -40,11 +43,8 @@ public final class StoreMarks {
                     if (!page.objects().isEmpty()) {
                         throw unusable(store, "it is the object store of a cluster");
                     }
-                    return putNew(store, clusterId, randomness);
+                    return putUntilRejected(store, clusterId, randomness, PUTS);
                 })
-                .thenCompose(outcome -> outcome == PutOutcome.CREATED
-                        ? putNew(store, clusterId, randomness)
-                        : CompletableFuture.completedFuture(outcome))
                 .thenCompose(outcome -> {
                     if (outcome == PutOutcome.CREATED) {
                         throw unusable(store, "it does not enforce put-if-absent");
@@ -54,9 +54,13 @@ public final class StoreMarks {
                 .thenApply(found -> requireOwn(store, found, clusterId));
     }
 
-    private static CompletableFuture<PutOutcome> putNew(ObjectStore store, String clusterId, Randomness randomness) {
+    private static CompletableFuture<PutOutcome> putUntilRejected(
+            ObjectStore store, String clusterId, Randomness randomness, int puts) {
         return store.putIfAbsent(
-                ObjectKeys.WAL_STORE_MARK, TextObjects.encode(List.of(clusterId + ":" + randomness.nextUuid())));
+                        ObjectKeys.WAL_STORE_MARK, TextObjects.encode(List.of(clusterId + ":" + randomness.nextUuid())))
+                .thenCompose(outcome -> outcome == PutOutcome.CREATED && puts > 1
+                        ? putUntilRejected(store, clusterId, randomness, puts - 1)
+                        : CompletableFuture.completedFuture(outcome));
     }
 
     private static String requireOwn(ObjectStore store, Optional<String> found, String clusterId) {

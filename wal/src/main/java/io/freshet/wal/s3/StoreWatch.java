@@ -4,6 +4,7 @@ package io.freshet.wal.s3;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
+import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.stream.WalPlacement;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ final class StoreWatch {
     private final List<Watched> watched = new ArrayList<>();
     private WalPlacement placement;
     private boolean isNoting;
+    private Scheduler.@Nullable Cancellable timer;
     private volatile List<StoreStatus> statuses = List.of();
 
     private static final class Watched {
@@ -64,7 +66,14 @@ final class StoreWatch {
 
     void start() {
         publish();
-        parts.slots().retries().after(PERIOD_MS, this::tick);
+        timer = parts.slots().retries().after(PERIOD_MS, this::tick);
+    }
+
+    /** The executor may end after the lane, so no timer must remain. */
+    void stop() {
+        if (timer != null) {
+            timer.cancel();
+        }
     }
 
     private boolean isStopped() {

@@ -97,7 +97,7 @@ public final class WalReclaim implements AutoCloseable {
         if (isBusy || isClosed) {
             return;
         }
-        lateFences.look(parts.catalog.wals());
+        lateFences.look(parts.catalog.wals(), services.clock().nanoTime());
         List<WalState> freeable = freeable();
         List<WalState> old = mayBeOld();
         if (freeable.isEmpty() && old.isEmpty()) {

@@ -58,6 +58,7 @@ final class SimBucket {
     Network network = (op, key) -> Fate.after(10, 10);
     boolean keepsBytes = true;
     long putBytes;
+    long lastBodyBytes;
     int changedBuffers;
 
     SimBucket(SimRuntime runtime) {
@@ -168,6 +169,7 @@ final class SimBucket {
         }
 
         private byte[] sent(Body body) {
+            lastBodyBytes = body.sizeBytes();
             return keepsBytes ? body.toArray() : new byte[0];
         }
 

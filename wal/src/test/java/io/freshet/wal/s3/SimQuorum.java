@@ -155,7 +155,12 @@ final class SimQuorum {
 
         @Override
         public CompletableFuture<Void> place(int brokerId, long walEpoch, WalPlacement placement) {
-            throw new UnsupportedOperationException("These tests use only the cluster's object store");
+            return command("place", () -> {
+                requireNewest();
+                long start = wals.containsKey(walEpoch) ? wals.get(walEpoch).startSlot() : 0;
+                wals.put(walEpoch, new WalState(brokerId, walEpoch, start, WalState.NOT_SEALED, placement));
+                return null;
+            });
         }
 
         @Override
@@ -167,13 +172,18 @@ final class SimQuorum {
                     throw new FreshetException(ErrorKind.INVALID, "Sealed otherwise: " + former + ", now " + seal);
                 }
                 String fence = ObjectKeys.slotKey(seal.brokerId(), seal.brokerEpoch(), seal.endSlot());
-                if (!bucket.keys().contains(fence)) {
+                if (state.placement().isMain() && !bucket.keys().contains(fence)) {
                     throw new AssertionError("Sealed without a fence at " + fence);
                 }
                 seals.put(seal.brokerEpoch(), seal);
                 wals.put(
                         seal.brokerEpoch(),
-                        new WalState(state.brokerId(), state.brokerEpoch(), state.startSlot(), seal.endSlot()));
+                        new WalState(
+                                state.brokerId(),
+                                state.brokerEpoch(),
+                                state.startSlot(),
+                                seal.endSlot(),
+                                state.placement()));
                 return null;
             });
         }
@@ -193,7 +203,9 @@ final class SimQuorum {
                     throw new FreshetException(ErrorKind.INVALID, "No such slots: " + state + ", " + startSlot);
                 }
                 long start = Math.max(startSlot, state.startSlot());
-                wals.put(brokerEpoch, new WalState(brokerId, brokerEpoch, start, state.sealedEndSlot()));
+                wals.put(
+                        brokerEpoch,
+                        new WalState(brokerId, brokerEpoch, start, state.sealedEndSlot(), state.placement()));
                 return null;
             });
         }

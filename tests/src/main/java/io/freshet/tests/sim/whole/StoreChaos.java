@@ -3,11 +3,14 @@ package io.freshet.tests.sim.whole;
 
 import io.freshet.broker.partition.Partition;
 import io.freshet.common.stream.StreamState;
+import io.freshet.tests.sim.BucketChaos;
 import io.freshet.tests.sim.Ledger;
 import io.freshet.tests.sim.SimRandom;
+import io.freshet.tests.sim.WalBuckets;
 import io.freshet.tests.sim.World;
 import io.freshet.tests.sim.quorum.SimNode;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Storms of the store, and what operators do to single streams. */
 final class StoreChaos {
@@ -16,6 +19,7 @@ final class StoreChaos {
     private final WholeCluster cluster;
     private final World world;
     private final SimRandom random;
+    private @Nullable BucketChaos bucketChaos;
     private boolean isOver;
 
     StoreChaos(WholeCluster cluster) {
@@ -25,6 +29,11 @@ final class StoreChaos {
     }
 
     void start() {
+        WalBuckets buckets = world.buckets();
+        if (buckets != null) {
+            bucketChaos = new BucketChaos(world, buckets, 2 * TICK_MS);
+            bucketChaos.start();
+        }
         world.process.after(TICK_MS, "store chaos", this::tick);
     }
 
@@ -38,6 +47,9 @@ final class StoreChaos {
 
     void end() {
         isOver = true;
+        if (bucketChaos != null) {
+            bucketChaos.end();
+        }
     }
 
     private void tick() {

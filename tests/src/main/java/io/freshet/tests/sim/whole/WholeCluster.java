@@ -5,11 +5,13 @@ import io.freshet.common.stream.StreamState;
 import io.freshet.metadata.Manifests;
 import io.freshet.metadata.state.ClusterState;
 import io.freshet.tests.sim.Cluster;
+import io.freshet.tests.sim.ExpressAudit;
 import io.freshet.tests.sim.Sabotage;
 import io.freshet.tests.sim.ServingProcess;
 import io.freshet.tests.sim.SimDisk;
 import io.freshet.tests.sim.SimRandom;
 import io.freshet.tests.sim.StatePool;
+import io.freshet.tests.sim.WalBuckets;
 import io.freshet.tests.sim.World;
 import io.freshet.tests.sim.quorum.Member;
 import io.freshet.tests.sim.quorum.NodeRun;
@@ -59,11 +61,23 @@ final class WholeCluster implements Cluster {
             StatePool states,
             @Nullable MistakeKind mistake,
             @Nullable Consumer<String> trace) {
+        this(seed, ofQuorum, ofStorage, states, mistake, false, trace);
+    }
+
+    /** @param hasBuckets whether the WALs are express WALs or have a store of their own */
+    WholeCluster(
+            long seed,
+            QuorumSabotage ofQuorum,
+            Sabotage ofStorage,
+            StatePool states,
+            @Nullable MistakeKind mistake,
+            boolean hasBuckets,
+            @Nullable Consumer<String> trace) {
         this.states = states;
         this.quorum = new QuorumWorld(seed, ofQuorum, states, trace, member -> new RealStorage(this, member));
         this.storage = new World(
                 new World.Ground(quorum.time, quorum.random, quorum.counts, quorum.process, ORPHAN_GRACE_MS),
-                mistake == null ? LANES : mistake.lanes(),
+                hasBuckets ? WalBuckets.LANES : mistake == null ? LANES : mistake.lanes(),
                 ofStorage,
                 states);
         this.random = quorum.random.fork();
@@ -75,6 +89,13 @@ final class WholeCluster implements Cluster {
         quorum.nodes.forEach(node -> settings.add(new Settings(storage.store, storage.lanes)));
         truth.load(List.of(beginning()).iterator(), Snapshots.BOOTSTRAP_SNAPSHOT_ID, 0);
         quorum.ledger.onCommitted(batch -> truth.apply(List.of(batch).iterator()));
+        if (hasBuckets) {
+            ExpressAudit audit = storage.addBuckets(QuorumWorld.SESSION_MS).audit();
+            quorum.ledger.onCommitted(batch -> {
+                truth.apply(List.of(batch).iterator());
+                audit.committed(truth.image());
+            });
+        }
         this.operator = mistake == null ? null : new Operator(this, seed, mistake);
     }
 

@@ -34,6 +34,21 @@ public final class WholeSimulation {
         return runWithZones(seed, ZoneSabotage.NONE, states, trace);
     }
 
+    /** A run whose WALs are express WALs or have a store of their own. */
+    public static Outcome runOnBuckets(
+            long seed, boolean hasZones, StatePool states, @Nullable Consumer<String> trace) {
+        try {
+            WholeCluster cluster =
+                    new WholeCluster(seed, QuorumSabotage.NONE, Sabotage.NONE, states, null, true, trace);
+            if (hasZones) {
+                cluster.enableZones(ZoneSabotage.NONE);
+            }
+            return new Course(cluster.quorum(), new RealWorkload(cluster)).run(seed, trace);
+        } finally {
+            states.takeAllBack();
+        }
+    }
+
     static Outcome runWithZones(long seed, ZoneSabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
         try {
             WholeCluster cluster = new WholeCluster(seed, QuorumSabotage.NONE, Sabotage.NONE, states, null, trace);

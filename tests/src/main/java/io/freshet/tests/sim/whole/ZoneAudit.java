@@ -50,7 +50,7 @@ final class ZoneAudit {
         this.world = cluster.storage();
         this.loss = loss;
         this.isStrict = isStrict;
-        this.forbidsRecordsInReplies = isStrict && world.lanes.get(0).equals("s3");
+        this.forbidsRecordsInReplies = isStrict && !world.lanes.get(0).equals("block");
     }
 
     boolean isLost(String zone) {

@@ -18,7 +18,6 @@ import io.freshet.tests.sim.FaultCounts;
 import io.freshet.tests.sim.ProcessStorage;
 import io.freshet.tests.sim.SimProcess;
 import io.freshet.tests.sim.quorum.Member;
-import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -58,7 +57,7 @@ final class ZoneFetches {
         this.reader = new ZoneReader(new ZoneReader.Parts(
                 member.id(),
                 broker.calls(),
-                WalStores.of(storage.objects()),
+                storage.walStores(),
                 brokerId -> member.run().quorum().manifests().wals(brokerId),
                 storage.streams().segmentReader(),
                 process,

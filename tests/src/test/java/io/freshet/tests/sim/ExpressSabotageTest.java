@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.freshet.common.stream.ObjectKeys;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.ObjectStore.ListPage;
+import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.objectstore.driver.Body;
+import io.freshet.wal.s3.WalStores;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plants the wrong variants of the express protocol, by misleading the WAL about its stores. The simulation must detect each. */
+@Simulated
+class ExpressSabotageTest {
+    private static final int MAX_SEEDS = 400;
+
+    @TempDir
+    Path directory;
+
+    /** Replaces a request to a store. */
+    private interface Lie {
+        /** @return null to send the real request */
+        @Nullable
+        Object respond(ObjectStore real, String method, Object[] arguments);
+    }
+
+    private static ObjectStore lying(ObjectStore real, Lie lie) {
+        return (ObjectStore) Proxy.newProxyInstance(
+                ObjectStore.class.getClassLoader(), new Class<?>[] {ObjectStore.class}, (self, method, arguments) -> {
+                    Object response = arguments == null ? null : lie.respond(real, method.getName(), arguments);
+                    return response != null ? response : method.invoke(real, arguments);
+                });
+    }
+
+    private static WalStores inWalStores(WalStores real, Lie lie) {
+        return new WalStores(real.main(), uri -> lying(real.open(uri), lie), real.clusterId(), real.ownerLeaseMs());
+    }
+
+    private static boolean isExpressSlot(Object key) {
+        return key instanceof String text
+                && ObjectKeys.slot(text)
+                        .filter(slot -> WalEpochs.isExpress(slot.brokerEpoch()))
+                        .isPresent();
+    }
+
+    private static List<ByteBuffer> body(Object[] arguments) {
+        return ((List<?>) arguments[1]).stream().map(ByteBuffer.class::cast).toList();
+    }
+
+    private static boolean isPut(String method, Object[] arguments, boolean ofFence) {
+        return method.equals("putIfAbsent")
+                && isExpressSlot(arguments[0])
+                && ExpressAudit.isFence(
+                                (String) arguments[0], Body.of(body(arguments)).toArray())
+                        == ofFence;
+    }
+
+    /** Every store reports success as soon as one of them has the object. */
+    private static Sabotage firstStoreDecides(boolean ofFences) {
+        return new Sabotage() {
+            @Override
+            public WalStores walStores(WalStores real, World world, SimProcess process) {
+                Map<String, CompletableFuture<PutOutcome>> first = new HashMap<>();
+                return inWalStores(real, (store, method, arguments) -> {
+                    if (!isPut(method, arguments, ofFences)) {
+                        return null;
+                    }
+                    String key = (String) arguments[0];
+                    CompletableFuture<PutOutcome> any = first.computeIfAbsent(key, unseen -> new CompletableFuture<>());
+                    CompletableFuture<PutOutcome> own = store.putIfAbsent(key, body(arguments));
+                    own.thenAccept(outcome -> {
+                        if (outcome == PutOutcome.CREATED) {
+                            any.complete(outcome);
+                        }
+                    });
+                    return own.applyToEither(any, outcome -> outcome);
+                });
+            }
+        };
+    }
+
+    private void requireFound(String what, String violation, int firstSeed, Sabotage sabotage) {
+        String found = null;
+        try (StatePool states = new StatePool(directory)) {
+            int seed = firstSeed;
+            for (; found == null && seed < firstSeed + MAX_SEEDS; seed++) {
+                found = Simulation.runOnBuckets(seed, sabotage, states, null).violation();
+            }
+            System.out.println("Sabotage found at seed " + (seed - 1) + ": " + what + ": " + found);
+        }
+        assertThat(found).as(what).containsPattern(violation);
+    }
+
+    @Test
+    void findsThatOneCopyAcknowledges() {
+        requireFound("one copy acknowledges", "Invariant 2", 1, firstStoreDecides(false));
+    }
+
+    @Test
+    void findsThatOneFenceEnds() {
+        requireFound("one fence ends", "Invariant 3", 1, firstStoreDecides(true));
+    }
+
+    @Test
+    void findsThatOnlySlotsSeenTwiceCount() {
+        requireFound("only slots seen twice count", "Invariant 3", 1, new Sabotage() {
+            @Override
+            public WalStores walStores(WalStores real, World world, SimProcess process) {
+                WalBuckets buckets = Objects.requireNonNull(world.buckets());
+                Predicate<String> isSeenOnce = key -> isExpressSlot(key)
+                        && buckets.express().stream()
+                                        .filter(store -> store.link(process) == SimBucket.Link.UP)
+                                        .filter(store -> buckets.audit().holdsData(store, key))
+                                        .count()
+                                == 1;
+                return inWalStores(real, (store, method, arguments) -> {
+                    if (method.equals("list") && !arguments[0].equals(ObjectKeys.WAL_PREFIX)) {
+                        return store.list((String) arguments[0], (String) arguments[1], (int) arguments[2])
+                                .thenApply(page -> new ListPage(
+                                        page.objects().stream()
+                                                .filter(object -> !isSeenOnce.test(object.key()))
+                                                .toList(),
+                                        false));
+                    }
+                    return isPut(method, arguments, true) && isSeenOnce.test((String) arguments[0])
+                            ? store.putIfAbsent((String) arguments[0], body(arguments))
+                                    .thenApply(outcome -> PutOutcome.CREATED)
+                            : null;
+                });
+            }
+        });
+    }
+
+    @Test
+    void findsThatNoCopyIsMade() {
+        requireFound("no copy", "Invariant 5", 1, new Sabotage() {
+            @Override
+            public WalStores walStores(WalStores real, World world, SimProcess process) {
+                ObjectStore main = lying(
+                        real.main(),
+                        (store, method, arguments) -> method.equals("put") && isExpressSlot(arguments[0])
+                                ? CompletableFuture.completedFuture(null)
+                                : null);
+                return new WalStores(main, real.opener(), real.clusterId(), real.ownerLeaseMs());
+            }
+        });
+    }
+
+    @Test
+    void findsThatMarksAreIgnored() {
+        requireFound("marks are ignored", "Invariant [35]|is gone|was acknowledged", 1, new Sabotage() {
+            @Override
+            public boolean checksMarks() {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void findsThatTwoFencesDoNotWaitForTheLease() {
+        requireFound("no wait for the lease", "Invariant 3", 1, new Sabotage() {
+            @Override
+            public WalStores walStores(WalStores real, World world, SimProcess process) {
+                return new WalStores(real.main(), real.opener(), real.clusterId(), 0);
+            }
+        });
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalState;
+import io.freshet.wal.s3.SimBucket.Fate;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Virtual time, three stores, the main bucket and a quorum. */
+final class ExpressCluster {
+    static final int BROKER = 5;
+    static final long LEASE_MS = 2_000;
+    static final List<String> URIS = List.of("sim://a", "sim://b", "sim://c");
+    static final SimBucket.Network UP = (op, key) -> Fate.after(3, 2);
+    static final SimBucket.Network DOWN = (op, key) -> new Fate(-1, 1, false, -1);
+
+    final SimRuntime runtime = new SimRuntime(9);
+    final SimBucket main = new SimBucket(runtime);
+    final SimQuorum quorum = new SimQuorum(runtime, main);
+    final List<SimBucket> stores = List.of(new SimBucket(runtime), new SimBucket(runtime), new SimBucket(runtime));
+
+    ExpressCluster() {
+        stores.forEach(store -> store.network = UP);
+    }
+
+    /** @param reached the stores that the process can reach */
+    private WalStores stores(SimRuntime.Host host, List<String> reached) {
+        SimBucket unreachable = new SimBucket(runtime);
+        unreachable.network = DOWN;
+        return new WalStores(
+                main.client(host),
+                uri -> (reached.contains(uri) ? stores.get(URIS.indexOf(uri)) : unreachable).client(host),
+                "cluster",
+                LEASE_MS);
+    }
+
+    CompletableFuture<S3Wal> start(List<String> uris) {
+        SimRuntime.Host host = runtime.host();
+        long epoch = quorum.register();
+        S3WalConfig config = new S3WalConfig(
+                BROKER,
+                WalEpochs.express(epoch),
+                S3WalConfig.Batching.FAST,
+                S3WalConfig.Flight.FAST,
+                S3WalConfig.DEFAULT_CAPACITY_BYTES,
+                S3WalConfig.DEFAULT_FENCE_RETENTION_MS);
+        return S3Wal.open(
+                config,
+                stores(host, URIS),
+                uris,
+                quorum.client(host, epoch),
+                new SimpleSlots(),
+                host.services(new SimpleMeterRegistry()));
+    }
+
+    S3Wal open() {
+        return runtime.await(start(URIS));
+    }
+
+    /** Another broker seals the first WAL. */
+    CompletableFuture<Void> takeOver(List<String> reached) {
+        SimRuntime.Host host = runtime.host();
+        return new S3WalRecovery(
+                        BROKER + 1,
+                        4,
+                        stores(host, reached),
+                        quorum.client(host, Long.MAX_VALUE),
+                        new SimpleSlots(),
+                        host.services(new SimpleMeterRegistry()))
+                .seal(wal());
+    }
+
+    WalState wal() {
+        return quorum.states().get(0);
+    }
+
+    void empty(int store) {
+        stores.get(store).keys().forEach(stores.get(store)::remove);
+    }
+}

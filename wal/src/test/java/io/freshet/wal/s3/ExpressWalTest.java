@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.wal.s3;
+
+import static io.freshet.wal.s3.ExpressCluster.DOWN;
+import static io.freshet.wal.s3.ExpressCluster.LEASE_MS;
+import static io.freshet.wal.s3.ExpressCluster.UP;
+import static io.freshet.wal.s3.ExpressCluster.URIS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.freshet.common.stream.WalStore;
+import io.freshet.wal.s3.SimBucket.Fate;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** What the express simulation does not show: messages, bounds, timing and stored formats. */
+class ExpressWalTest {
+    private final ExpressCluster cluster = new ExpressCluster();
+    private final SimRuntime runtime = cluster.runtime;
+    private long nextOffset;
+
+    private SimEntry append(S3Wal wal) {
+        SimEntry entry = new SimEntry(1, 1, nextOffset, "record " + nextOffset++);
+        wal.append(entry);
+        return entry;
+    }
+
+    private SimEntry write(S3Wal wal) {
+        SimEntry entry = append(wal);
+        runtime.await(entry.lsn);
+        return entry;
+    }
+
+    private void set(int store, SimBucket.Network network) {
+        cluster.stores.get(store).network = network;
+    }
+
+    @Test
+    void aSlowStoreHoldsABoundedNumberOfPayloadsUntilItsPutsEnd() {
+        S3Wal wal = cluster.open();
+        set(2, (op, key) -> Fate.after(20_000, 0));
+        List<SimEntry> entries = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            entries.add(write(wal));
+        }
+        assertThat(entries.stream().filter(entry -> !entry.isReleased())).hasSize(16);
+        runtime.advance(21_000);
+        assertThat(entries).allMatch(SimEntry::isReleased);
+        assertThat(cluster.stores.get(2).changedBuffers).isZero();
+    }
+
+    @Test
+    void withTwoStoresGoneItReportsThemAndResumesSoonAfterOneReturns() {
+        S3Wal wal = cluster.open();
+        set(0, DOWN);
+        set(2, DOWN);
+        SimEntry entry = append(wal);
+        runtime.advance(60_000);
+        assertThat(entry.lsn).isNotDone();
+        assertThat(wal.stalledBy().orElseThrow())
+                .hasMessageContainingAll("needs two of its three stores", "sim://a", "sim://c")
+                .hasMessageNotContaining("sim://b");
+        set(0, UP);
+        runtime.advance(850);
+        assertThat(entry.isDurable()).isTrue();
+    }
+
+    @Test
+    void aTakeoverWithOneStoreFailsAndListsTheOthers() {
+        write(cluster.open());
+        assertThatThrownBy(() -> runtime.await(cluster.takeOver(URIS.subList(0, 1))))
+                .hasMessageContainingAll("without two of its three stores", "sim://b", "sim://c");
+        assertThat(cluster.wal().isSealed()).isFalse();
+    }
+
+    @Test
+    void threeFencesDoNotWaitForTheLease() {
+        write(cluster.open());
+        cluster.takeOver(URIS);
+        runtime.advance(200);
+        assertThat(cluster.wal().sealedEndSlot()).isEqualTo(1);
+    }
+
+    @Test
+    void twoFencesWaitForTheLease() {
+        write(cluster.open());
+        cluster.takeOver(URIS.subList(0, 2));
+        runtime.advance(LEASE_MS);
+        assertThat(cluster.wal().isSealed()).isFalse();
+        runtime.advance(200);
+        assertThat(cluster.wal().sealedEndSlot()).isEqualTo(1);
+    }
+
+    @Test
+    void twoFencesDoNotEndTheWalIfOneIsLostDuringTheLease() {
+        S3Wal wal = cluster.open();
+        CompletableFuture<Void> takeover = cluster.takeOver(URIS.subList(0, 2));
+        runtime.advance(500);
+        cluster.empty(0);
+        set(1, (op, key) -> op.equals("create") ? DOWN.next(op, key) : UP.next(op, key));
+        write(wal);
+        assertThatThrownBy(() -> runtime.await(takeover)).hasMessageContaining("has lost its contents");
+        assertThat(cluster.wal().isSealed()).isFalse();
+    }
+
+    @Test
+    void anEmptiedStoreIsAdmittedAgainOnlyAfterTheTrim() {
+        S3Wal wal = cluster.open();
+        write(wal);
+        String before = cluster.wal().placement().stores().get(1).mark();
+        cluster.empty(1);
+        runtime.advance(5_000);
+        assertThat(wal.stores().get(1).problem()).contains("has lost its contents");
+        assertThat(wal.maxUploadAgeMs()).isEqualTo(1_000);
+        runtime.await(wal.trim(wal.endLsn()));
+        runtime.advance(2_000);
+        assertThat(wal.stores()).allMatch(StoreStatus::isAvailable);
+        assertThat(cluster.wal().placement().stores().get(1).mark())
+                .startsWith("cluster:")
+                .isNotEqualTo(before);
+    }
+
+    @Test
+    void rejectsTheSameStoreTwice() {
+        assertThatThrownBy(() -> runtime.await(cluster.start(List.of("sim://a", "sim://b", "sim://a"))))
+                .hasMessageContaining("it is the same store as sim://a");
+    }
+
+    @Test
+    void anOwnerThatClosesWritesTheEndInTheDocumentedFormat() {
+        S3Wal wal = cluster.open();
+        write(wal);
+        runtime.await(wal.shutdown());
+        List<WalStore> stores = cluster.wal().placement().stores();
+        assertThat(note("wal/5/0010000000000001/end")).matches("end 1\ncrc32c [0-9a-f]{8}\n");
+        assertThat(note("wal/5/0010000000000001/stores"))
+                .startsWith("version 1\nhome sim:bucket\nstore " + stores.get(0).mark() + " sim://a\nstore "
+                        + stores.get(1).mark() + " sim://b\nstore "
+                        + stores.get(2).mark() + " sim://c\ncrc32c ");
+        cluster.main.flipBit("wal/5/0010000000000001/end", 32);
+        assertThatThrownBy(() -> runtime.await(cluster.takeOver(URIS)))
+                .hasMessageContainingAll("0010000000000001/end", "is corrupt");
+    }
+
+    private String note(String key) {
+        ByteBuffer bytes = ByteBuffer.allocate(cluster.main.sizeBytes(key));
+        runtime.await(cluster.main.client(runtime.host()).read(key, 0, bytes));
+        return new String(bytes.array(), StandardCharsets.UTF_8);
+    }
+}
