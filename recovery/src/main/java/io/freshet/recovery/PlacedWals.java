@@ -8,6 +8,7 @@ import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.wal.s3.StoreMarks;
 import io.freshet.wal.s3.WalNotes;
 import java.time.Duration;
 import java.util.Collection;
@@ -32,6 +33,7 @@ final class PlacedWals implements AutoCloseable {
     private final WalStoreOptions options;
     private final Duration timeout;
     private final Map<String, WalStoreClient> clients = new LinkedHashMap<>();
+    private final Map<String, WalStoreClient> searched = new LinkedHashMap<>();
 
     PlacedWals(OpenStore main, WalStoreOptions options) {
         this(main, options, TIMEOUT);
@@ -56,11 +58,21 @@ final class PlacedWals implements AutoCloseable {
 
     PlacedWal of(Name name, WalPlacement placement) {
         List<WalPlace> places = placement.stores().stream()
-                .map(store -> new WalPlace(
-                        store,
-                        clients.computeIfAbsent(options.uriOf(store.uri()), uri -> new WalStoreClient(uri, timeout))))
+                .map(store -> new WalPlace(store, client(store.uri())))
                 .toList();
         return new PlacedWal(main, name.brokerId(), name.epoch(), placement.version(), places);
+    }
+
+    private WalStoreClient client(String recordedUri) {
+        return clients.computeIfAbsent(options.uriOf(recordedUri), uri -> new WalStoreClient(uri, timeout));
+    }
+
+    /** Makes {@link #forEachStray} search this store too if that cluster has marked it, although no placement may list it. */
+    void search(String uri, String clusterId) {
+        WalStoreClient client = client(uri);
+        if (StoreMarks.belongsTo(client.mark(), clusterId)) {
+            searched.put(client.uri(), client);
+        }
     }
 
     /** The placement in the cluster's object store. Fails with CORRUPT if that object is damaged. */
@@ -87,7 +99,7 @@ final class PlacedWals implements AutoCloseable {
      */
     void forEachStray(ParallelReads reads, Collection<PlacedWal> known, Consumer<ObjectVerdict> visitor) {
         Set<Name> names = new HashSet<>();
-        Map<String, WalStoreClient> stores = new LinkedHashMap<>();
+        Map<String, WalStoreClient> stores = new LinkedHashMap<>(searched);
         for (PlacedWal wal : known) {
             names.add(new Name(wal.brokerId(), wal.epoch()));
             wal.counting().forEach(place -> stores.put(place.client().uri(), place.client()));

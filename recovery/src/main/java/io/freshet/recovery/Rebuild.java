@@ -168,6 +168,7 @@ public final class Rebuild {
                     .forEach(row -> byObject.computeIfAbsent(row.objectId(), id -> new ArrayList<>())
                             .add(row));
         }
+        owner.ifPresent(id -> options.node().walStores().forEach(uri -> placed.search(uri, id)));
         WalContent wals = new WalContent(store, placed, reads, options.node().nodeId(), findings);
         wals.read();
         wals.checkAgainst(logs);

@@ -7,13 +7,16 @@ import io.freshet.broker.config.ServerConfig;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The only node of a rebuilt cluster.
  *
  * @param directory its metadata directory
  * @param settings its configuration, including defaults
+ * @param walStores the URIs of the WAL stores in its configuration
  */
 public record RebuiltNode(
         Path directory,
@@ -21,7 +24,8 @@ public record RebuiltNode(
         String controllerListener,
         String controllerHost,
         int controllerPort,
-        Map<String, ?> settings) {
+        Map<String, ?> settings,
+        List<String> walStores) {
 
     /** A node for {@code freshet up}. */
     public static RebuiltNode local(Path directory, int nodeId) {
@@ -29,7 +33,13 @@ public record RebuiltNode(
             throw new FreshetException(ErrorKind.INVALID, "--node-id must not be negative, but is " + nodeId);
         }
         return new RebuiltNode(
-                directory, nodeId, "CONTROLLER", "localhost", 9093, KafkaSettings.DEFINITION.defaultValues());
+                directory,
+                nodeId,
+                "CONTROLLER",
+                "localhost",
+                9093,
+                KafkaSettings.DEFINITION.defaultValues(),
+                List.of());
     }
 
     /** The node of a {@code server.properties} file. */
@@ -47,7 +57,9 @@ public record RebuiltNode(
                 quorum.listenerName(),
                 quorum.advertisedHost().isEmpty() ? "localhost" : quorum.advertisedHost(),
                 quorum.advertisedPort(),
-                config.kafka().values());
+                config.kafka().values(),
+                Stream.concat(config.wal().uris().s3().stream(), config.wal().uris().express().stream())
+                        .toList());
     }
 
     /** Omits the settings, which can contain secrets. */

@@ -128,6 +128,34 @@ class PlacedWalRebuildTest {
     }
 
     @Test
+    void theConfiguredStoresAreSearchedIfNoPlacementIsLeft() throws IOException {
+        Files.delete(temp.resolve("main").resolve(ObjectKeys.walPlacementKey(1, wal.epoch)));
+        StoreClaim.prepare(wal.main, new StoreClaim.Request("old", null, 0L)).apply();
+        RebuiltNode local = RebuiltNode.local(temp.resolve("data"), 1);
+        RebuiltNode node = new RebuiltNode(
+                local.directory(), 1, "CONTROLLER", "localhost", 1, local.settings(), List.of(wal.uri("a")));
+
+        Rebuild.Report report = Rebuild.run(
+                        wal.main,
+                        new Rebuild.Options(
+                                node,
+                                List.of(),
+                                null,
+                                null,
+                                false,
+                                false,
+                                2,
+                                wal.uri("main"),
+                                wal.uri("main"),
+                                WalStoreOptions.RECORDED),
+                        wal)
+                .report();
+
+        assertThat(report.written()).isFalse();
+        assertThat(report.findings()).hasSize(8);
+    }
+
+    @Test
     void aCopyOfTheBucketDoesNotUseTheOriginalStoresByAccident() throws IOException {
         Files.move(temp.resolve("main"), temp.resolve("copy"));
         try (OpenStore copy = OpenStore.open(wal.uri("copy"))) {

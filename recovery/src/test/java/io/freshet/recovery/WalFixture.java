@@ -24,6 +24,7 @@ import io.freshet.wal.s3.S3Wal;
 import io.freshet.wal.s3.S3WalConfig;
 import io.freshet.wal.s3.S3WalRecovery;
 import io.freshet.wal.s3.S3WalServices;
+import io.freshet.wal.s3.StoreStatus;
 import io.freshet.wal.s3.WalNotes;
 import io.freshet.wal.s3.WalRegistry;
 import io.freshet.wal.s3.WalStores;
@@ -82,6 +83,8 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
                 new S3WalConfig(1, epoch, S3WalConfig.Batching.FAST, S3WalConfig.Flight.FAST, 1 << 30, 60_000);
         S3Wal wal = main.await(
                 S3Wal.open(config, walStores(), Stream.of(names).map(this::uri).toList(), this, format, services));
+        await().pollInterval(Duration.ofMillis(5))
+                .until(() -> wal.stores().stream().allMatch(StoreStatus::isAvailable));
         for (long slot = 0; slot < SLOTS; slot++) {
             Entry entry = new Entry(slot, new CompletableFuture<>());
             wal.append(entry);
