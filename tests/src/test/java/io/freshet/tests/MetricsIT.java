@@ -71,7 +71,7 @@ class MetricsIT {
                         "broker.rack",
                         "a",
                         "wal.lanes",
-                        "block,s3",
+                        "block,s3,express",
                         "listeners",
                         "PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
                         "advertised.listeners",
@@ -82,8 +82,6 @@ class MetricsIT {
                         keystore.toString(),
                         "ssl.keystore.password",
                         Certificates.PASSWORD,
-                        "wal.lanes",
-                        "block,express",
                         "wal.express.uris",
                         Stream.of("a", "b", "c")
                                 .map(zone -> "file://" + folder.resolve(zone))

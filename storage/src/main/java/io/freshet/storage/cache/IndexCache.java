@@ -96,7 +96,7 @@ public final class IndexCache {
     /** Begins to open an object that nobody waits for, unless too many are being opened. Returns its index if that is in memory. */
     public @Nullable ObjectIndex openAhead(long objectId) {
         CompletableFuture<ObjectIndex> opened = isBusy() ? indexes.getIfPresent(objectId) : open(objectId);
-        return opened != null && opened.isDone() && !opened.isCompletedExceptionally() ? opened.join() : null;
+        return opened != null && opened.isDone() && !opened.isCompletedExceptionally() ? opened.getNow(null) : null;
     }
 
     private boolean isBusy() {
