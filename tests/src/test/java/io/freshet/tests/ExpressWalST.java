@@ -29,8 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Idempotent and transactional clients write to WALs in separate S3 server processes while stores and brokers are killed. */
 @Slow.Cluster
 @Slow.Storage
+@RunsAlone
 class ExpressWalST {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final int PARTITIONS = 3;
     private static final String LOOPBACK = "127.0.0.1";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -64,12 +66,18 @@ class ExpressWalST {
 
             stores.get(0).kill();
             stores.get(1).kill();
+            long killedNanos = System.nanoTime();
             await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(cluster.log(1)).contains("two of its three stores"));
-            assertThat(metrics(cluster, 1)).contains("freshet_wal_express_stores_available 1");
-            long reportedNanos = System.nanoTime();
-            await().during(Duration.ofSeconds(3))
-                    .until(() -> !workload.availability().isAllUpSince(reportedNanos));
+                    .untilAsserted(() -> assertThat(metrics(cluster, 1))
+                            .contains("freshet_wal_express_stores_available 1", "freshet_wal_express_stalled 1"));
+            assertThat(cluster.log(1))
+                    .contains(
+                            "Store " + stores.get(0).uri(),
+                            "Store " + stores.get(1).uri());
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(workload.availability().outagesSince(killedNanos))
+                            .filteredOn(outage -> !outage.isOver() && outage.ms() > 5_000)
+                            .hasSize(PARTITIONS));
             stores.get(1).restart();
             awaitWrites(workload);
 
@@ -134,23 +142,36 @@ class ExpressWalST {
         Map<String, String> settings = new HashMap<>(own);
         settings.put("wal.lanes", lane);
         settings.put("wal.lane", lane);
+        settings.put("broker.session.timeout.ms", "5000"); // seven JVMs share the cores
+        settings.put("controller.quorum.fetch.timeout.ms", "4000");
+        settings.put("balance.enabled", "false");
+        settings.put("wal.express.puts.per.second", "10");
         settings.put("offsets.topic.num.partitions", "3");
         settings.put("transaction.state.log.num.partitions", "3");
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
+        Map<String, String> environment = new HashMap<>(StoreProcess.credentials());
+        environment.put("KAFKA_JVM_PERFORMANCE_OPTS", "-XX:TieredStopAtLevel=1");
         return Cluster.start(
-                FreshetProcess.distribution(),
-                directory.resolve("cluster"),
-                brokers,
-                settings,
-                StoreProcess.credentials());
+                FreshetProcess.distribution(), directory.resolve("cluster"), brokers, settings, environment);
     }
 
     /** The clients do not crash. */
     private Workload start(Cluster cluster) throws Exception {
         return Workload.start(
                 new Workload.Options(
-                        cluster.bootstrap(), "checked", 3, (short) 1, Map.of(), 100, 2, 1, 1, 1e6, 1, List.of()),
+                        cluster.bootstrap(),
+                        "checked",
+                        PARTITIONS,
+                        (short) 1,
+                        Map.of(),
+                        100,
+                        2,
+                        1,
+                        1,
+                        1e6,
+                        1,
+                        List.of()),
                 history());
     }
 
