@@ -102,6 +102,8 @@ record HostedSettings(Path folder, Map<String, String> asked) {
         values.put("controller.quorum.bootstrap.servers", controllerAddress);
         values.put("log.dirs", folder.resolve("node-" + id).toString());
         values.put("storage.uri", folder.resolve("objects").toUri().toString());
+        // Kafka's tests count the connections to a broker, and do not expect the controller's probes.
+        values.put("broker.session.revocation.enable", "false");
         if ("false".equals(values.get("controlled.shutdown.enable"))) {
             values.put("controlled.shutdown.timeout.ms", "0");
         }

@@ -49,7 +49,7 @@ class QuorumSabotageTest {
 
     @Test
     void findsFlushesThatDoNothing() {
-        requireFound("flush: voters acknowledge what is not on their disks", 42, new QuorumSabotage() {
+        requireFound("flush: voters acknowledge what is not on their disks", 63, new QuorumSabotage() {
             @Override
             public boolean flushes() {
                 return false;

@@ -65,6 +65,8 @@ class QuorumSimulationTest {
         assertThat(List.of(
                         "crash",
                         "pause",
+                        "session is revoked",
+                        "session of a serving broker is revoked",
                         "controlled stop",
                         "most voters crash at once",
                         "network is split",
