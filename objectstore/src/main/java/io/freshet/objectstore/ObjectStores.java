@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.objectstore;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Scheduler;
@@ -90,8 +92,19 @@ public final class ObjectStores {
         RequestMeter meter = RequestMeter.ofWalStore(meters, clock, name);
         Retries retries = new Retries(policyOf(parsed, RetryPolicy.FAST), scheduler, randomness, meter);
         StoreDriver driver =
-                new DetachedDriver(name, parsed.scheme().equals("s3"), () -> driver(parsed, retries, meter, clock));
+                new DetachedDriver(name, parsed.scheme().equals("s3"), () -> walDriver(parsed, retries, meter, clock));
         return new RetryingObjectStore(new MeteredDriver(driver, meter), retries, randomness);
+    }
+
+    /** A directory that cannot be opened is an unavailable store, which must not stop a broker that has two others. */
+    private static StoreDriver walDriver(StoreUri parsed, Retries retries, RequestMeter meter, Clock clock) {
+        try {
+            return driver(parsed, retries, meter, clock);
+        } catch (FreshetException e) {
+            throw parsed.scheme().equals("file")
+                    ? new FreshetException(ErrorKind.UNAVAILABLE, String.valueOf(e.getMessage()), e)
+                    : e;
+        }
     }
 
     private static StoreDriver driver(StoreUri parsed, Retries retries, RequestMeter meter, Clock clock) {

@@ -10,7 +10,9 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.objectstore.driver.StoreDriver;
 import io.freshet.objectstore.memory.MemoryDriver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +66,18 @@ class WalStorePoolTest {
                             .count())
                     .isEqualTo(1);
             assertThat(meters.find("freshet.objectstore.requests").counters()).isEmpty();
+        }
+    }
+
+    @Test
+    void aDirectoryThatCannotBeOpenedIsUnavailable(@TempDir Path directory) throws IOException {
+        String uri = "file://" + Files.createFile(directory.resolve("file"));
+        try (WalStorePool pool = pool(uri)) {
+            assertThat(pool.open(uri)
+                            .stat("a")
+                            .handle((stat, error) -> FreshetException.of(error).kind()))
+                    .succeedsWithin(TIMEOUT)
+                    .isEqualTo(ErrorKind.UNAVAILABLE);
         }
     }
 

@@ -110,6 +110,42 @@ class ClusterHealthIT {
     }
 
     @Test
+    void aBrokerThatAloneCannotReachTwoExpressStoresReleasesItsPartitions() throws Exception {
+        try (S3Server s3 = S3Server.start(folder.resolve("s3"), BUCKET);
+                FaultProxy proxy = FaultProxy.start(s3.port())) {
+            String proxied = useThrough(s3, proxy);
+            String direct = s3.uri(BUCKET);
+            Map<String, String> settings = settings(
+                    Map.of("storage.isolation.timeout.ms", "2000", "wal.lanes", "express", "wal.lane", "express"));
+            try (BrokersInOneProcess cluster =
+                    new BrokersInOneProcess(folder.resolve("cluster"), 3, settings, Map.of(), LocalZones.NONE, node -> {
+                        String faulty = node.id() == 3 ? proxied : direct;
+                        return Map.of(
+                                "wal.express.uris",
+                                direct + "&prefix=a," + faulty + "&prefix=b," + faulty + "&prefix=c");
+                    })) {
+                cluster.createTopic("orders", 2, 3);
+                DurableWriters writers = DurableWriters.start(
+                        new Clients(cluster.bootstrap()), DurableWriters.partitionsOf("orders", 2), 2, 34);
+                writers.awaitProgress();
+
+                proxy.set(FaultProxy.Fault.HANGS);
+
+                await().atMost(TIMEOUT)
+                        .until(() -> get(cluster.server(3), "/readyz").contains("released its partitions"));
+                await().atMost(TIMEOUT)
+                        .ignoreExceptions()
+                        .untilAsserted(
+                                () -> assertThat(cluster.leaders("orders").values())
+                                        .hasSize(2)
+                                        .isSubsetOf(1, 2));
+                writers.awaitProgress();
+                writers.finishAndVerify();
+            }
+        }
+    }
+
+    @Test
     void nothingMovesWhenNoBrokerReachesTheStoreAndAShutdownEndsInTime() throws Exception {
         try (S3Server s3 = S3Server.start(folder.resolve("s3"), BUCKET);
                 FaultProxy proxy = FaultProxy.start(s3.port())) {

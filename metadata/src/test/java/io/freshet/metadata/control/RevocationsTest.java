@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
@@ -284,6 +285,24 @@ class RevocationsTest implements Clock {
 
         assertThat(member().hasEnded()).isFalse();
         assertThat(probes).isZero();
+    }
+
+    @Test
+    void aTopicThatMovedBetweenSharedLanesStillFailsOver() {
+        startWithVictim("s3", "express", "block");
+        createTopic("once-on-block", "s3");
+        setLane("orders", "express");
+        setLane("once-on-block", "block");
+        setLane("once-on-block", "express");
+        kill();
+
+        assertThat(leader("orders")).isEqualTo(HeldLog.NODE_ID);
+        assertThat(leader("once-on-block")).isEqualTo(VICTIM);
+    }
+
+    private void setLane(String topic, String lane) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        commit(controller.legacyAlterConfigs(Map.of(resource, Map.of("wal.lane", lane)), false));
     }
 
     private void kill() {

@@ -46,7 +46,11 @@ final class TakeoverWiring {
         ExecutorService executor = Threads.pool("freshet-wal-takeover", THREADS, QUEUE);
         opened.add("WAL takeover threads", () -> Threads.stop(executor, Duration.ofSeconds(10)));
         this.services = new S3WalServices(
-                runtime.clock(), runtime.scheduler(), executor, runtime.randomness(), runtime.meters());
+                runtime.clock(),
+                runtime.scheduler(),
+                WalWiring.untilStopped(executor),
+                runtime.randomness(),
+                runtime.meters());
     }
 
     SealedWals sealedWals() {

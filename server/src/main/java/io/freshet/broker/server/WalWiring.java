@@ -31,7 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -222,7 +224,20 @@ final class WalWiring {
     private StorageParts.Lane slotLane(String lane, SlotWalParts parts, OpenedParts opened) {
         ExecutorService executor = Threads.pool("freshet-wal-" + lane, S3_THREADS, S3_QUEUE);
         opened.add(describe(lane) + " threads", () -> Threads.stop(executor, Duration.ofSeconds(10)));
-        return new StorageParts.Lane(lane, visitor -> openSlotWal(lane, parts, executor));
+        return new StorageParts.Lane(lane, visitor -> openSlotWal(lane, parts, untilStopped(executor)));
+    }
+
+    /** Requests to an unavailable store and their retries can end after the WAL has closed. Their tasks are dropped. */
+    static Executor untilStopped(ExecutorService threads) {
+        return task -> {
+            try {
+                threads.execute(task);
+            } catch (RejectedExecutionException e) {
+                if (!threads.isShutdown()) {
+                    throw e;
+                }
+            }
+        };
     }
 
     private static String describe(String lane) {
@@ -230,7 +245,7 @@ final class WalWiring {
     }
 
     /** What earlier WALs of the lane hold is read when the streams are opened, like that of other brokers. */
-    private WriteAheadLog openSlotWal(String lane, SlotWalParts parts, ExecutorService executor) {
+    private WriteAheadLog openSlotWal(String lane, SlotWalParts parts, Executor executor) {
         WalPacing pacing = parts.fitted.pacing(config.kafka(), lane);
         S3WalConfig walConfig = new S3WalConfig(
                 config.nodeId(),
