@@ -57,6 +57,9 @@ public interface StreamLog {
     /** Name of the lane that appends go to. */
     String lane();
 
+    /** Whether appends go to the lane of this name, and no other lane of this broker holds records that are not committed. */
+    boolean usesOnly(String lane);
+
     /** Whether appends are, or soon will be, refused with THROTTLED because uploads lag behind this stream's lane. */
     boolean isOverloaded();
 

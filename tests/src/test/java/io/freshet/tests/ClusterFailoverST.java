@@ -201,7 +201,7 @@ class ClusterFailoverST {
     }
 
     @Test
-    void withoutAMajorityWritesAreRefusedForAWhile(TestInfo test) throws Exception {
+    void withoutAMajorityTheSurvivorKeepsItsPartitions(TestInfo test) throws Exception {
         List<TopicPartition> partitions = cluster.createTopic("minority", 12);
         DurableWriters writers = startWriters(partitions);
         writers.awaitProgress();
@@ -217,8 +217,9 @@ class ClusterFailoverST {
             dead.forEach(cluster.nodes()::kill);
             long atKill = probe.acknowledged();
             LockSupport.parkNanos(Duration.ofMillis(2 * SESSION_MS).toNanos());
-            long atRefusal = probe.acknowledged();
-            LockSupport.parkNanos(Duration.ofMillis(SESSION_MS / 2).toNanos());
+            long atExpiry = probe.acknowledged();
+            probe.mark();
+            probe.acknowledgements().awaitAll(survivors);
             long after = probe.acknowledged();
             long restartedNanos = System.nanoTime();
             writers.acknowledgements().reset();
@@ -229,18 +230,18 @@ class ClusterFailoverST {
             report(
                     test,
                     "kill -9 of brokers %s, two of three voters: broker %d acknowledged %d more records to its %d"
-                            + " partitions while its lease lasted, %d after that, and refused with %s; started again %d ms"
+                            + " partitions in two sessions, %d after that, and refused with %s; started again %d ms"
                             + " later, all partitions took writes %d ms after that",
                     dead,
                     survivor,
-                    atRefusal - atKill,
+                    atExpiry - atKill,
                     survivors.size(),
-                    after - atRefusal,
+                    after - atExpiry,
                     probe.refusals(),
                     (restartedNanos - killedNanos) / 1_000_000,
                     writers.acknowledgements().worstMs(all, restartedNanos));
-            assertThat(atRefusal - atKill).isPositive();
-            assertThat(after - atRefusal).isZero();
+            assertThat(atExpiry - atKill).isPositive();
+            assertThat(after - atExpiry).isPositive();
             assertThat(probe.finalErrors()).isEmpty();
         }
         cluster.awaitWhole();

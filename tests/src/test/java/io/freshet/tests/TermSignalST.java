@@ -55,7 +55,8 @@ class TermSignalST {
         awaitResponse(port + 2, "/metrics", "freshet_node_ready 1");
         assertStops(controller);
 
-        awaitResponse(port + 2, "/readyz", "lease has expired");
+        awaitResponse(port + 2, "/metrics", "freshet_membership_lease_extended 1");
+        awaitResponse(port + 2, "/readyz", "ok");
         awaitResponse(port + 2, "/livez", "ok");
         assertStops(broker);
         assertThat(Files.readString(log(controllerFile))).contains("Stopped");

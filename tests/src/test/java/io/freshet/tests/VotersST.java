@@ -29,7 +29,7 @@ class VotersST {
 
     @Test
     void votersAreKilledOneByOneAndComeBack() throws Exception {
-        try (ClusterOnS3 cluster = ClusterOnS3.start(folder, 4, Map.of())) {
+        try (ClusterOnS3 cluster = ClusterOnS3.start(folder, 4, Map.of("broker.lease.extension.max.ms", "0"))) {
             List<TopicPartition> partitions = cluster.createTopic("voted", PARTITIONS);
             List<Integer> all =
                     partitions.stream().map(TopicPartition::partition).toList();
@@ -82,7 +82,7 @@ class VotersST {
         assertThat(worstMs).isLessThan(BOUND_MS);
     }
 
-    /** One of three is left, then none: the brokers that live take writes while their leases last. */
+    /** One of three is left, then none: without the extension, the brokers that live take writes while their leases last. */
     private static void majority(ClusterOnS3 cluster, WriteProbe probe, List<Integer> others) throws Exception {
         long killedNanos = System.nanoTime();
         cluster.nodes().kill(others.get(0));

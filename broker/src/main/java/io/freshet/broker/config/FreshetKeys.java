@@ -53,6 +53,7 @@ public final class FreshetKeys {
     public static final String TABLE_CATALOG_ACCESS = "table.catalog.access";
     public static final String CONTROLLED_SHUTDOWN_TIMEOUT_MS = "controlled.shutdown.timeout.ms";
     public static final String STORAGE_ISOLATION_TIMEOUT_MS = "storage.isolation.timeout.ms";
+    public static final String BROKER_LEASE_EXTENSION_MAX_MS = "broker.lease.extension.max.ms";
     public static final String BROKER_FORGET_AFTER_MS = MemberState.FORGET_AFTER_MS_CONFIG;
     public static final String BROKER_SESSION_REVOCATION_ENABLE = "broker.session.revocation.enable";
     public static final String LINK_SECRET = "link.secret";
@@ -328,6 +329,15 @@ public final class FreshetKeys {
                     "The time after which a broker that cannot reach the object store, while another broker can, releases"
                             + " its partitions, in milliseconds. It rejoins when the store has been reachable for the same"
                             + " time. A broker with a block WAL keeps its partitions. If -1, all brokers keep them.")
+            .define(
+                    BROKER_LEASE_EXTENSION_MAX_MS,
+                    LONG,
+                    -1,
+                    atLeast(-1),
+                    LOW,
+                    "The maximum time for which a broker that cannot reach the metadata quorum continues to serve the partitions"
+                            + " on its S3 WAL after its lease has expired, in milliseconds. It learns of no changes to ACLs or"
+                            + " credentials in that time. If -1, there is no limit. If 0, it stops when its lease expires.")
             .define(
                     BROKER_FORGET_AFTER_MS,
                     LONG,

@@ -8,15 +8,17 @@ import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the group, transaction and share coordinators from responding while the broker's lease has expired, because another broker may
- * have taken their place. A response waits briefly for the lease, which hides a quorum failover from clients, and is then replaced
- * by a retriable error.
+ * Keeps the group, transaction and share coordinators from responding while another broker may have taken their place. Without the
+ * lease, a response waits briefly for the lease or for a later check of the S3 WAL's fence, and is then replaced by a retriable error.
+ * Responses that report the end of a log wait for such a check too.
  *
  * <p>Requests still reach the coordinators, so heartbeats keep group members alive however long the quorum is unavailable. Writes are
  * rejected by {@link LogPartitionWriter}. Safe for use by many threads.
@@ -27,10 +29,17 @@ public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHa
 
     @Override
     public void handle(KafkaRequest request) {
-        next.handle(isForCoordinator(request) ? new GatedRequest(request, this) : request);
+        boolean isGated = coordinatorTopic(request) != null || (reportsLogEnd(request) && partitions.isLeaseExtended());
+        next.handle(isGated ? new GatedRequest(request, this) : request);
     }
 
-    private static boolean isForCoordinator(KafkaRequest request) {
+    private static boolean reportsLogEnd(KafkaRequest request) {
+        ApiKeys api = request.header().apiKey();
+        return api == ApiKeys.LIST_OFFSETS || api == ApiKeys.OFFSET_FOR_LEADER_EPOCH;
+    }
+
+    /** The internal topic of the coordinator that serves the request; null if none does. */
+    private static @Nullable String coordinatorTopic(KafkaRequest request) {
         return switch (request.header().apiKey()) {
             case OFFSET_COMMIT,
                     OFFSET_FETCH,
@@ -51,35 +60,49 @@ public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHa
                     SHARE_GROUP_DESCRIBE,
                     DESCRIBE_SHARE_GROUP_OFFSETS,
                     ALTER_SHARE_GROUP_OFFSETS,
-                    DELETE_SHARE_GROUP_OFFSETS,
-                    INITIALIZE_SHARE_GROUP_STATE,
+                    DELETE_SHARE_GROUP_OFFSETS -> Topic.GROUP_METADATA_TOPIC_NAME;
+            case INITIALIZE_SHARE_GROUP_STATE,
                     READ_SHARE_GROUP_STATE,
                     WRITE_SHARE_GROUP_STATE,
                     DELETE_SHARE_GROUP_STATE,
-                    READ_SHARE_GROUP_STATE_SUMMARY,
-                    ADD_PARTITIONS_TO_TXN,
-                    ADD_OFFSETS_TO_TXN,
-                    END_TXN,
-                    DESCRIBE_TRANSACTIONS,
-                    LIST_TRANSACTIONS -> true;
+                    READ_SHARE_GROUP_STATE_SUMMARY -> Topic.SHARE_GROUP_STATE_TOPIC_NAME;
+            case ADD_PARTITIONS_TO_TXN, ADD_OFFSETS_TO_TXN, END_TXN, DESCRIBE_TRANSACTIONS, LIST_TRANSACTIONS ->
+                Topic.TRANSACTION_STATE_TOPIC_NAME;
             case INIT_PRODUCER_ID ->
-                ((InitProducerIdRequest) request.body()).data().transactionalId() != null;
-            default -> false;
+                ((InitProducerIdRequest) request.body()).data().transactionalId() != null
+                        ? Topic.TRANSACTION_STATE_TOPIC_NAME
+                        : null;
+            default -> null;
         };
     }
 
-    /** Completes with true as soon as the lease is held, or with false if that takes too long. */
-    public static CompletableFuture<Boolean> awaitLease(PartitionLogs partitions, Scheduler scheduler) {
+    /**
+     * Completes with true as soon as it is certain that no other broker had taken over at the time of the call, or with false if that
+     * takes too long.
+     *
+     * @param topic the coordinator's internal topic; null if the caller has checked its partitions itself
+     */
+    public static CompletableFuture<Boolean> awaitLease(
+            PartitionLogs partitions, Scheduler scheduler, @Nullable String topic) {
         if (partitions.mayServe()) {
             return CompletableFuture.completedFuture(true);
         }
-        CompletableFuture<Boolean> isRenewed = new CompletableFuture<>();
-        Cancellable timeout = scheduler.schedule(MAX_WAIT_MS, () -> isRenewed.complete(false));
-        Cancellable renewal = partitions.whenServing(() -> isRenewed.complete(true));
-        return isRenewed.whenComplete((renewed, never) -> {
-            timeout.cancel();
-            renewal.cancel();
+        CompletableFuture<Boolean> isConfirmed = new CompletableFuture<>();
+        Cancellable timeout = scheduler.schedule(MAX_WAIT_MS, () -> isConfirmed.complete(false));
+        awaitConfirmation(partitions, topic, isConfirmed);
+        return isConfirmed.whenComplete((confirmed, never) -> timeout.cancel());
+    }
+
+    private static void awaitConfirmation(
+            PartitionLogs partitions, @Nullable String topic, CompletableFuture<Boolean> isConfirmed) {
+        Cancellable waiting = partitions.whenServing(() -> {
+            if (topic == null || partitions.mayCoordinate(topic)) {
+                isConfirmed.complete(true);
+            } else if (!isConfirmed.isDone()) {
+                awaitConfirmation(partitions, topic, isConfirmed);
+            }
         });
+        isConfirmed.thenRun(waiting::cancel);
     }
 
     void respond(KafkaRequest request, AbstractResponse response) {
@@ -87,9 +110,12 @@ public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHa
             request.respond(response);
             return;
         }
-        awaitLease(partitions, scheduler).thenAccept(renewed -> {
-            if (renewed) {
+        String topic = coordinatorTopic(request);
+        awaitLease(partitions, scheduler, topic).thenAccept(isConfirmed -> {
+            if (isConfirmed) {
                 request.respond(response);
+            } else if (topic == null) {
+                Replies.fail(request, Errors.NOT_LEADER_OR_FOLLOWER.exception());
             } else {
                 Replies.fail(
                         request,

@@ -34,8 +34,8 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  * Writes a coordinator's records to the partition that holds its state. An append is given its offsets at once, and the
  * coordinator goes on with them; it answers its clients only when the high watermark has passed them.
  *
- * <p>While the broker's lease has expired, appends are rejected and the high watermark is not reported. A write that becomes durable
- * during that time completes when the lease is renewed, or times out.
+ * <p>While the partition may not be served, appends are rejected and the high watermark is not reported. A write that becomes durable
+ * during that time completes when the lease is renewed or extended, or times out.
  *
  * <p>Called by the coordinator's threads, for one partition by one thread at a time. Listeners are kept in a concurrent map,
  * keyed by partition and listener.
@@ -140,7 +140,7 @@ public final class LogPartitionWriter implements PartitionWriter {
     }
 
     private NotLeaderOrFollowerException notLeader(TopicPartition partition) {
-        return partitions.mayServe()
+        return partitions.ownedLog(partition).isEmpty()
                 ? new NotLeaderOrFollowerException("This broker is not the leader of " + partition)
                 : LedPartitions.leaseIsOver(partition);
     }
@@ -149,7 +149,7 @@ public final class LogPartitionWriter implements PartitionWriter {
 
     private record Registration(PartitionLog log, Bridge bridge) {}
 
-    /** Reports the high watermark while the lease is held. Its fields are guarded by its lock. */
+    /** Reports the high watermark while the partition may be served. Its fields are guarded by its lock. */
     private final class Bridge implements PartitionLog.HighWatermarkListener {
         private final TopicPartition partition;
         private final Listener listener;
@@ -169,7 +169,7 @@ public final class LogPartitionWriter implements PartitionWriter {
                 if (isClosed || isWaiting) {
                     return;
                 }
-                if (partitions.mayServe()) {
+                if (partitions.mayServe(log)) {
                     report();
                     return;
                 }

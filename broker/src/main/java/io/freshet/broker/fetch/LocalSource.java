@@ -30,6 +30,11 @@ public final class LocalSource implements FetchSource {
         this.log = partitions.require(wanted.id().topicPartition(), wanted.id().topicId(), fetch.currentLeaderEpoch);
         this.isReadCommitted = wanted.isReadCommitted();
         checkRange(fetch);
+        boolean isAhead = diverging != null || (error != Errors.NONE && fetch.fetchOffset >= log.logStartOffset());
+        if (isAhead && !partitions.mayServe().getAsBoolean()) {
+            // The consumer may have read further from the next leader, and must not reset its position.
+            throw LedPartitions.leaseIsOver(wanted.id().topicPartition());
+        }
     }
 
     private void checkRange(FetchRequest.PartitionData fetch) {

@@ -7,13 +7,14 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * For how long this process may act as the owner of what it leads: an instant on its monotonic clock, which goes on while the
- * process is stopped. {@link Membership} is the one writer; any thread may ask, at the cost of a volatile read and a look at
- * the clock.
+ * process is stopped. {@link Membership} renews it, and {@link LeaseExtension} extends it for the partitions on the S3 WAL. Any thread
+ * may ask, at the cost of a volatile read and a look at the clock.
  */
 public final class Lease {
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
@@ -22,12 +23,22 @@ public final class Lease {
     /** Guarded by this object. */
     private final Set<Waiter> waiters = new LinkedHashSet<>();
 
+    /** The number of fence checks that have begun. Guarded by this object. */
+    private long checks;
+
     private volatile long untilNs;
+    private volatile long extendedUntilNs;
+    private volatile @Nullable Renewal renewal;
+    private volatile boolean hasEnded;
+
+    /** A heartbeat that was sent at this time renewed the lease until {@code untilNs}. */
+    record Renewal(long atNs, long atWallMs, long untilNs) {}
 
     /** A lease that is over. */
     public Lease(Clock clock) {
         this.clock = clock;
         this.untilNs = clock.nanoTime();
+        this.extendedUntilNs = untilNs;
     }
 
     /** Whether this process may acknowledge appends and serve reads now. */
@@ -35,15 +46,26 @@ public final class Lease {
         return clock.nanoTime() - untilNs < 0;
     }
 
+    /** Whether the lease has expired, but the S3 WAL had no fence a moment ago. */
+    public boolean isExtended() {
+        return !isHeld() && isHeldOrExtended();
+    }
+
+    /** Whether this process may serve the partitions that the fence of its S3 WAL guards. */
+    public boolean isHeldOrExtended() {
+        return isHeld() || (!hasEnded && clock.nanoTime() - extendedUntilNs < 0);
+    }
+
     /** Whether the lease expired more than {@code grace} ago and was not renewed. */
     public boolean isExpiredFor(Duration grace) {
         return clock.nanoTime() - untilNs > grace.toNanos();
     }
 
-    /** Runs {@code task}, which must not block, when the lease is renewed; immediately if it is held now. */
-    public Cancellable whenHeld(Runnable task) {
-        Waiter waiter = new Waiter(task);
+    /** Runs {@code task}, which must not block, as soon as the lease is held, or a fence check that begins later has succeeded. */
+    public Cancellable whenConfirmed(Runnable task) {
+        Waiter waiter;
         synchronized (this) {
+            waiter = new Waiter(task, checks);
             waiters.add(waiter);
         }
         runWaiters();
@@ -60,6 +82,10 @@ public final class Lease {
             due = List.copyOf(waiters);
             waiters.clear();
         }
+        run(due);
+    }
+
+    private static void run(List<Waiter> due) {
         for (Waiter waiter : due) {
             try {
                 waiter.task.run();
@@ -69,22 +95,61 @@ public final class Lease {
         }
     }
 
-    /** The lease lasts until {@code instantNs}, if it does not last longer already. */
-    void extendTo(long instantNs) {
-        if (instantNs - untilNs > 0) {
-            untilNs = instantNs;
+    /** Has no effect if the lease already lasts longer. */
+    void renew(Renewal renewed) {
+        if (renewed.untilNs - untilNs > 0) {
+            untilNs = renewed.untilNs;
+            renewal = renewed;
         }
     }
 
-    /** The lease is over now. */
+    /** The latest renewal; null if there was none. */
+    @Nullable
+    Renewal renewal() {
+        return renewal;
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    synchronized boolean isAwaited() {
+        return !waiters.isEmpty();
+    }
+
+    /** Returns the number of a fence check that begins after this call. */
+    synchronized long beginCheck() {
+        return ++checks;
+    }
+
+    /** The check found no fence, which extends the lease until {@code instantNs}. The caller holds no lock. */
+    void checked(long check, long instantNs) {
+        List<Waiter> due;
+        synchronized (this) {
+            if (instantNs - extendedUntilNs > 0) {
+                extendedUntilNs = instantNs;
+            }
+            due = waiters.stream()
+                    .filter(waiter -> waiter.earlierChecks < check)
+                    .toList();
+            due.forEach(waiters::remove);
+        }
+        run(due);
+    }
+
+    /** The lease and its extension are over for good. */
     void end() {
+        hasEnded = true;
         untilNs = clock.nanoTime();
     }
 
     private final class Waiter implements Cancellable {
         private final Runnable task;
 
-        Waiter(Runnable task) {
+        private final long earlierChecks;
+
+        Waiter(Runnable task, long earlierChecks) {
+            this.earlierChecks = earlierChecks;
             this.task = task;
         }
 

@@ -4,14 +4,43 @@ package io.freshet.broker.membership;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionLogs;
 import io.freshet.common.runtime.Scheduler.Cancellable;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 
-/** The open partitions as long as the lease is held; none after that. Safe for use by many threads. */
-public record LeasedPartitions(PartitionLogs open, Lease lease) implements PartitionLogs {
+/**
+ * The open partitions that may be served: all while the lease is held, and those that the S3 WAL's fence guards while it is extended.
+ * Safe for use by many threads.
+ */
+public final class LeasedPartitions implements PartitionLogs {
+    private final PartitionLogs open;
+    private final Lease lease;
+    private final Map<TopicPartition, PartitionLog> coordinated = new ConcurrentHashMap<>();
+
+    /** Must be created before the coordinators, so that it knows a partition before they load it. */
+    public LeasedPartitions(PartitionLogs open, Lease lease) {
+        this.open = open;
+        this.lease = lease;
+        open.addLeadershipListener(new LeadershipListener() {
+            @Override
+            public void onOpened(PartitionLog log) {
+                if (Topic.isInternal(log.id().topic())) {
+                    coordinated.put(log.id().topicPartition(), log);
+                }
+            }
+
+            @Override
+            public void onClosed(TopicPartition partition, int leaderEpoch, boolean deleted) {
+                coordinated.computeIfPresent(partition, (same, log) -> log.leaderEpoch() == leaderEpoch ? null : log);
+            }
+        });
+    }
+
     @Override
     public Optional<? extends PartitionLog> log(TopicPartition partition) {
-        return lease.isHeld() ? open.log(partition) : Optional.empty();
+        return open.log(partition).filter(this::mayServe);
     }
 
     @Override
@@ -25,8 +54,27 @@ public record LeasedPartitions(PartitionLogs open, Lease lease) implements Parti
     }
 
     @Override
+    public boolean mayServe(PartitionLog log) {
+        // The lease is checked last, because the other check can wait for a lock.
+        return lease.isHeld() || (log.isGuardedByFence() && lease.isHeldOrExtended());
+    }
+
+    @Override
+    public boolean mayCoordinate(String topic) {
+        return lease.isHeld()
+                || (coordinated.values().stream()
+                                .allMatch(log -> !log.id().topic().equals(topic) || log.isGuardedByFence())
+                        && lease.isHeldOrExtended());
+    }
+
+    @Override
+    public boolean isLeaseExtended() {
+        return lease.isExtended();
+    }
+
+    @Override
     public Cancellable whenServing(Runnable task) {
-        return lease.whenHeld(task);
+        return lease.whenConfirmed(task);
     }
 
     @Override

@@ -68,6 +68,8 @@ public final class Membership implements AutoCloseable {
         this.lease = new Lease(clock);
         Gauge.builder("freshet.membership.lease.held", lease, held -> held.isHeld() ? 1 : 0)
                 .register(meters);
+        Gauge.builder("freshet.membership.lease.extended", lease, held -> held.isExtended() ? 1 : 0)
+                .register(meters);
     }
 
     /**
@@ -121,6 +123,7 @@ public final class Membership implements AutoCloseable {
     private void beatIfDue() {
         BrokerHeartbeat heartbeat;
         long sentAtNs = clock.nanoTime();
+        long sentAtWallMs = clock.wallMs();
         synchronized (this) {
             noteLapse();
             if (isClosed || over.isDone() || isWaiting(sentAtNs)) {
@@ -138,7 +141,7 @@ public final class Membership implements AutoCloseable {
         }
         answer.whenComplete((value, error) -> {
             if (error == null) {
-                answered(heartbeat, value, sentAtNs);
+                answered(heartbeat, value, sentAtNs, sentAtWallMs);
             } else {
                 failed(FreshetException.of(error), sentAtNs);
             }
@@ -150,7 +153,7 @@ public final class Membership implements AutoCloseable {
         return since != null && nowNs - since < TimeUnit.MILLISECONDS.toNanos(config.answerTimeoutMs());
     }
 
-    private void answered(BrokerHeartbeat heartbeat, HeartbeatAnswer answer, long sentAtNs) {
+    private void answered(BrokerHeartbeat heartbeat, HeartbeatAnswer answer, long sentAtNs, long sentAtWallMs) {
         sessionTimeoutMs.complete(answer.sessionTimeoutMs());
         if (answer.isOver()) {
             end(new Over(
@@ -169,7 +172,8 @@ public final class Membership implements AutoCloseable {
             }
             if (!answer.isFenced()) {
                 long leaseMs = answer.sessionTimeoutMs() - answer.sessionTimeoutMs() / MARGIN_DIVISOR;
-                lease.extendTo(sentAtNs + TimeUnit.MILLISECONDS.toNanos(leaseMs));
+                lease.renew(
+                        new Lease.Renewal(sentAtNs, sentAtWallMs, sentAtNs + TimeUnit.MILLISECONDS.toNanos(leaseMs)));
                 noteHeld();
             }
         }
@@ -227,9 +231,11 @@ public final class Membership implements AutoCloseable {
         if (wasHeld && !lease.isHeld()) {
             wasHeld = false;
             LOG.warn(
-                    "The lease of broker {} expired because no heartbeat response arrived in time. No writes are"
-                            + " acknowledged until a heartbeat succeeds.",
-                    config.brokerId());
+                    "The lease of broker {} expired because no heartbeat response arrived in time. Until a heartbeat succeeds, {}.",
+                    config.brokerId(),
+                    lease.isExtended()
+                            ? "it serves only the partitions on its S3 WAL"
+                            : "it acknowledges no writes unless its S3 WAL is known to have no fence");
         }
     }
 

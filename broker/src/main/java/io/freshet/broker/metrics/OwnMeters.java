@@ -184,6 +184,7 @@ final class OwnMeters {
                 part("Metadata quorum and partition handover", """
                         freshet_node_ready | | 1 while /readyz returns ok
                         freshet_membership_isolated | | 1 while this broker has released its partitions because it cannot reach the object store
+                        freshet_membership_lease_extended | | 1 while this broker has no lease, and serves the partitions on its S3 WAL without the quorum
                         freshet_membership_lease_held | | 1 while this broker holds the lease to serve its partitions
                         freshet_metadata_applied_offset | | Metadata log offset that this node has applied
                         freshet_metadata_partitions | | Partitions in the cluster

@@ -4,6 +4,7 @@ package io.freshet.broker.partition;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -24,10 +25,27 @@ import org.jspecify.annotations.Nullable;
  * @param <P> what is asked of a partition
  * @param open the partitions open on this broker
  * @param image the newest metadata: tells unknown partitions from those led elsewhere
- * @param mayServe whether this broker may act as owner now; a cheap look
+ * @param mayServe whether this broker may act as owner of all its partitions now; a cheap look
+ * @param mayServeWithoutLease whether it may serve a partition otherwise
  */
 public record LedPartitions<P extends PartitionLog>(
-        Function<TopicPartition, Optional<? extends P>> open, Supplier<MetadataImage> image, BooleanSupplier mayServe) {
+        Function<TopicPartition, Optional<? extends P>> open,
+        Supplier<MetadataImage> image,
+        BooleanSupplier mayServe,
+        Predicate<PartitionLog> mayServeWithoutLease) {
+
+    /** Partitions that are served all or not at all. */
+    public LedPartitions(
+            Function<TopicPartition, Optional<? extends P>> open,
+            Supplier<MetadataImage> image,
+            BooleanSupplier mayServe) {
+        this(open, image, mayServe, log -> false);
+    }
+
+    /** Whether this broker may acknowledge writes to {@code log} and serve reads of it now. */
+    public boolean mayServe(PartitionLog log) {
+        return mayServe.getAsBoolean() || mayServeWithoutLease.test(log);
+    }
     /**
      * The partition, if this broker leads it and the caller's view of topic id and leader epoch is the present one.
      * Otherwise throws the Kafka exception that says why not.
@@ -40,7 +58,7 @@ public record LedPartitions<P extends PartitionLog>(
         if (log == null) {
             throw whyNotLed(partition);
         }
-        if (!mayServe.getAsBoolean()) {
+        if (!mayServe(log)) {
             throw leaseIsOver(partition);
         }
         checkView(log.id(), log.leaderEpoch(), topicId, currentLeaderEpoch);

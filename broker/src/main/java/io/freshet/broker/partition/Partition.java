@@ -2,6 +2,7 @@
 package io.freshet.broker.partition;
 
 import io.freshet.broker.api.KafkaErrors;
+import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.partition.PartitionLog.Appended;
 import io.freshet.broker.partition.PartitionLog.HighWatermarkListener;
 import io.freshet.broker.partition.PartitionQueries.EpochEnd;
@@ -141,6 +142,11 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     @Override
     public boolean acceptsAppends() {
         return !failed && intake == Intake.OPEN;
+    }
+
+    @Override
+    public boolean isGuardedByFence() {
+        return acceptsAppends() && stream.usesOnly(WalKeys.S3) && writeMode() == WriteMode.OPEN;
     }
 
     @Override

@@ -33,6 +33,11 @@ public interface PartitionLog {
         return true;
     }
 
+    /** Whether no other broker can lead the partition, or lose its acknowledged records, before it has fenced this broker's S3 WAL. */
+    default boolean isGuardedByFence() {
+        return false;
+    }
+
     /**
      * Validates the batches, assigns offsets in place, and hands them to the stream. Offsets are final when this returns;
      * {@link Appended#durable()} completes when the WAL has them. Throws Kafka's ApiException of the failure (corrupt,

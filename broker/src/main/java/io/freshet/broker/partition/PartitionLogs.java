@@ -15,12 +15,30 @@ public interface PartitionLogs {
         return log(partition);
     }
 
-    /** Whether the broker may acknowledge writes and serve reads now. */
+    /** Whether the broker holds its lease, and may therefore serve all of its partitions. */
     default boolean mayServe() {
         return true;
     }
 
-    /** Runs {@code task}, which must not block, as soon as {@link #mayServe} is true; immediately if it already is. */
+    /** Whether the broker may acknowledge writes to {@code log} and serve reads of it, under its lease or the lease's extension. */
+    default boolean mayServe(PartitionLog log) {
+        return mayServe();
+    }
+
+    /** Whether the broker may serve all partitions of the internal topic that it leads. */
+    default boolean mayCoordinate(String topic) {
+        return mayServe();
+    }
+
+    /** Whether the lease has expired, but the broker may serve the partitions that its S3 WAL's fence guards. */
+    default boolean isLeaseExtended() {
+        return false;
+    }
+
+    /**
+     * Runs {@code task}, which must not block, as soon as the lease is held, or a fence check that began after this call has
+     * succeeded. The task must check again what it may serve.
+     */
     default Cancellable whenServing(Runnable task) {
         task.run();
         return () -> {};

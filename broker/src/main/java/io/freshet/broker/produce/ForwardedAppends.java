@@ -73,12 +73,14 @@ record ForwardedAppends(RefusedBatches refused, BooleanSupplier mayServe, Clock 
         if (batch != null) {
             refused.appended(batch, log);
         }
-        slot.appended(new Appended(
-                written.baseOffset(),
-                written.endOffset(),
-                written.logAppendTimeMs(),
-                written.logStartOffset(),
-                CompletableFuture.completedFuture(written.endOffset()),
-                false));
+        slot.appended(
+                log,
+                new Appended(
+                        written.baseOffset(),
+                        written.endOffset(),
+                        written.logAppendTimeMs(),
+                        written.logStartOffset(),
+                        CompletableFuture.completedFuture(written.endOffset()),
+                        false));
     }
 }

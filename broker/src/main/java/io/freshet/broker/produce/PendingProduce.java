@@ -5,6 +5,7 @@ import io.freshet.broker.api.KafkaErrors;
 import io.freshet.broker.partition.LeaderHints;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.Partition;
+import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionLog.Appended;
 import io.freshet.broker.traffic.TopicTraffic;
 import io.freshet.common.FreshetException;
@@ -215,11 +216,11 @@ final class PendingProduce {
             logStartOffset = startOffset;
         }
 
-        void appended(Appended appended) {
+        void appended(PartitionLog log, Appended appended) {
             appended.durable().whenComplete((end, error) -> {
                 if (error != null) {
                     failed(FreshetException.unwrap(error));
-                } else if (!partitions.mayServe().getAsBoolean()) {
+                } else if (!partitions.mayServe(log)) {
                     // Durable, but who owns the partition now may not have it: only a promise that holds is made.
                     failed(LedPartitions.leaseIsOver(partition));
                 } else if (done.compareAndSet(false, true)) {

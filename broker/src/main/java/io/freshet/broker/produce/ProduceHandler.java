@@ -260,7 +260,7 @@ public final class ProduceHandler implements RequestHandler {
                 refused.appended(batch, log);
             }
             log.load().produced(records.sizeInBytes(), request.clientZone());
-            slot.appended(appended);
+            slot.appended(log, appended);
         } catch (RuntimeException e) {
             slot.failed(e);
         }

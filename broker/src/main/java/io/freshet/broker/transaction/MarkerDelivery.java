@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings the ends of transactions to the leaders of their partitions, again and again until each has taken them. Safe for use by
- * many threads; no thread waits. Nothing is sent while the broker's lease has expired.
+ * many threads; no thread waits. Nothing is sent while the broker's lease has expired and is not extended.
  */
 public final class MarkerDelivery {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerDelivery.class);
@@ -109,7 +110,7 @@ public final class MarkerDelivery {
                 done.complete(false);
                 return;
             }
-            if (!writer.partitions().mayServe()) {
+            if (!writer.partitions().mayCoordinate(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
                 // Another broker may be the coordinator by now, with a different outcome.
                 writer.partitions().whenServing(() -> scheduler.schedule(0, this::tryAll));
                 return;

@@ -349,7 +349,7 @@ public final class TransactionCoordination implements AutoCloseable {
      * for it was told that this took too long.
      */
     private void look() {
-        if (!parts.partitions().mayServe()) {
+        if (!parts.partitions().mayCoordinate(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
             return;
         }
         long nowMs = parts.time().milliseconds();
@@ -430,12 +430,13 @@ public final class TransactionCoordination implements AutoCloseable {
         return all;
     }
 
-    /** False if another broker may have become the coordinator, and may know of newer transactions. */
+    /** False if another broker may have become the coordinator, and may know of newer transactions. An extended lease does not rule that out. */
     private boolean isCurrent(int partition, TransactionTerm term) {
         return parts.partitions()
                         .log(partition(partition))
                         .filter(PartitionLog::acceptsAppends)
                         .isPresent()
+                && parts.partitions().mayServe()
                 && terms.get(partition) == term;
     }
 

@@ -192,6 +192,11 @@ public final class ScriptedStream implements StreamLog {
     }
 
     @Override
+    public boolean usesOnly(String name) {
+        return lane().equals(name);
+    }
+
+    @Override
     public String lane() {
         return lane;
     }

@@ -189,8 +189,8 @@ class MembershipTest {
     @Test
     void tasksThatWaitForTheLeaseRunOnceWhenAHeartbeatRenewsIt() {
         List<String> ran = new ArrayList<>();
-        membership.lease().whenHeld(() -> ran.add("waiting"));
-        membership.lease().whenHeld(() -> ran.add("canceled")).cancel();
+        membership.lease().whenConfirmed(() -> ran.add("waiting"));
+        membership.lease().whenConfirmed(() -> ran.add("canceled")).cancel();
         membership.start(1);
         pass(100);
         answers.get(0).complete(STARTING);
@@ -199,7 +199,7 @@ class MembershipTest {
         pass(500);
         answers.get(1).complete(SERVING);
         assertThat(ran).containsExactly("waiting");
-        membership.lease().whenHeld(() -> ran.add("immediate"));
+        membership.lease().whenConfirmed(() -> ran.add("immediate"));
 
         assertThat(ran).containsExactly("waiting", "immediate");
     }

@@ -86,9 +86,14 @@ public final class ObjectKeys {
         return walPrefix(brokerId, brokerEpoch) + "end";
     }
 
-    /** Slot 0 of the WAL in a key made by {@link #walPlacementKey} or {@link #walEndKey}; empty if {@code key} is neither. */
+    /** {@code <walPrefix>takeover}, in the cluster's object store: asks an owner that has no lease to stop writing. */
+    public static String walTakeoverKey(int brokerId, long brokerEpoch) {
+        return walPrefix(brokerId, brokerEpoch) + "takeover";
+    }
+
+    /** Slot 0 of the WAL in the key of its placement, its end or its takeover; empty if {@code key} is none of them. */
     public static Optional<Slot> walOfNote(String key) {
-        if (!key.endsWith("/stores") && !key.endsWith("/end")) {
+        if (!key.endsWith("/stores") && !key.endsWith("/end") && !key.endsWith("/takeover")) {
             return Optional.empty();
         }
         return slot(key.substring(0, key.lastIndexOf('/') + 1) + "0".repeat(16));

@@ -19,6 +19,9 @@ final class BrokerSessions {
     /** Share of a session that everybody has at least, from the election on, to be heard of. */
     private static final int TURN_DIVISOR = 4;
 
+    /** After this many sessions without a leader, all get a full session: brokers that kept serving may need a while to reconnect. */
+    private static final int OUTAGE_SESSIONS = 2;
+
     private final Clock clock;
     private final long sessionNs;
     private final Map<Integer, Session> sessions = new HashMap<>();
@@ -38,7 +41,8 @@ final class BrokerSessions {
         sessions.clear();
         long nowNs = clock.nanoTime();
         long turnNs = sessionNs / TURN_DIVISOR;
-        long silentNs = Math.min(nowNs - leaderHeardAtNs.orElse(nowNs), sessionNs - turnNs);
+        long leaderlessNs = nowNs - leaderHeardAtNs.orElse(nowNs);
+        long silentNs = leaderlessNs > OUTAGE_SESSIONS * sessionNs ? 0 : Math.min(leaderlessNs, sessionNs - turnNs);
         present.forEach(broker -> sessions.put(broker.id(), new Session(broker.epoch(), nowNs - silentNs)));
     }
 

@@ -9,6 +9,7 @@ import io.freshet.broker.authentication.PeerConnections;
 import io.freshet.broker.authentication.ScramUsers;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.config.WalKeys;
 import io.freshet.broker.config.ZoneSettings;
 import io.freshet.broker.feature.BuiltInRegistry;
 import io.freshet.broker.feature.FeatureContext;
@@ -19,7 +20,9 @@ import io.freshet.broker.inspect.StoragePages;
 import io.freshet.broker.inspect.StorageQueries;
 import io.freshet.broker.lag.GroupLags;
 import io.freshet.broker.load.LoadReporter;
+import io.freshet.broker.membership.AllPartitionsServed;
 import io.freshet.broker.membership.Lease;
+import io.freshet.broker.membership.LeaseExtension;
 import io.freshet.broker.membership.Membership;
 import io.freshet.broker.metrics.QuorumSeries;
 import io.freshet.broker.metrics.RequestTimeSeries;
@@ -46,6 +49,7 @@ import io.freshet.objectstore.WalStorePool;
 import io.freshet.protocol.KafkaServer;
 import io.freshet.protocol.ReservedPorts;
 import io.freshet.storage.StreamStorage;
+import io.freshet.wal.s3.S3Wal;
 import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
@@ -156,11 +160,13 @@ final class BrokerWiring {
         kafka.startHousekeeping(context.topics().partitions(), opened);
 
         KafkaServer network = acceptClients(quorum, registration, kafka, http);
+        LeaseHealth lease =
+                extendLease(registration.membership.lease(), context.topics().partitions(), wal);
         PeerHealth peers = new PeerWiring(config, runtime, quorum.node).watch(context, opened);
         new ConsoleWiring(
                         context,
                         quorum.wiring,
-                        () -> consoleProblems(peers, wal),
+                        () -> consoleProblems(peers, lease, wal),
                         wal::expressStores,
                         network::clients,
                         bootstrap,
@@ -177,11 +183,8 @@ final class BrokerWiring {
         new FailoverWarning(config, quorum.node).logWhenItApplies();
         http.complete();
         readiness.ready(() -> {
-            List<String> problems = new ArrayList<>(voterProblems.get());
-            problems.addAll(
-                    hasLeft.getAsBoolean()
-                            ? List.of(IsolationWiring.HAS_LEFT)
-                            : problems(registration.membership.lease(), streams, wal));
+            List<String> problems = new ArrayList<>(lease.isServingWithoutQuorum() ? List.of() : voterProblems.get());
+            problems.addAll(hasLeft.getAsBoolean() ? List.of(IsolationWiring.HAS_LEFT) : problems(lease, streams, wal));
             return problems;
         });
         return new Wired(
@@ -312,7 +315,7 @@ final class BrokerWiring {
                 new FeatureContext.Storage(quorum.store, quorum.walStores, streams, registration.brokerEpoch),
                 new FeatureContext.Topics(
                         partitions,
-                        registration.membership.lease()::isHeld,
+                        new AllPartitionsServed(registration.membership.lease(), partitions::open, runtime.clock()),
                         kafka::configOf,
                         kafka.traffic(),
                         lags,
@@ -369,6 +372,17 @@ final class BrokerWiring {
         return network;
     }
 
+    private LeaseHealth extendLease(Lease lease, Partitions partitions, WalWiring wal) {
+        S3Wal s3 = wal.s3Wal();
+        if (s3 != null && config.wal().runs(WalKeys.S3)) {
+            long maxMs = config.kafka().getLong(FreshetKeys.BROKER_LEASE_EXTENSION_MAX_MS);
+            opened.add(
+                    "lease extension",
+                    LeaseExtension.start(lease, s3::checkFence, maxMs, runtime.clock(), runtime.scheduler()));
+        }
+        return new LeaseHealth(lease, partitions::open, QuorumWatch.electionTime(config));
+    }
+
     private void watchForFailures(Quorum quorum, Registration registration, WalWiring wal) {
         endOfService.watchMetadata(quorum.node.fault());
         endOfService.watchRegistration(quorum.node, new Ownership(config.nodeId(), registration.brokerEpoch));
@@ -377,21 +391,18 @@ final class BrokerWiring {
     }
 
     /** Includes problems that do not affect readiness, because a restart or taking the broker out of service would make them worse. */
-    private List<String> consoleProblems(PeerHealth peers, WalWiring wal) {
+    private List<String> consoleProblems(PeerHealth peers, LeaseHealth lease, WalWiring wal) {
         List<String> problems = new ArrayList<>(readiness.notReadyReasons());
         problems.addAll(runtime.security().problems());
         problems.addAll(peers.problems());
+        problems.addAll(lease.warnings());
         problems.addAll(wal.warnings());
         return problems;
     }
 
-    private List<String> problems(Lease lease, StreamStorage streams, WalWiring wal) {
-        List<String> problems = new ArrayList<>();
-        if (lease.isExpiredFor(QuorumWatch.electionTime(config))) {
-            problems.add(
-                    "the broker's lease has expired because the active controller does not respond to its heartbeats");
-        }
-        if (streams.isOverloaded()) {
+    private List<String> problems(LeaseHealth lease, StreamStorage streams, WalWiring wal) {
+        List<String> problems = new ArrayList<>(lease.problems());
+        if (streams.isOverloaded() && !lease.isServingWithoutQuorum()) {
             problems.add("uploads lag behind appends: the object store is slow or unreachable");
         }
         streams.failedLanes()

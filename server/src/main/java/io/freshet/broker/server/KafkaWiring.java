@@ -247,7 +247,8 @@ final class KafkaWiring {
                         rights,
                         tokens,
                         store.describe()));
-        LedPartitions<PartitionQueries> led = new LedPartitions<>(partitions::log, metadata::image, lease::isHeld);
+        LedPartitions<PartitionQueries> led =
+                new LedPartitions<>(partitions::log, metadata::image, lease::isHeld, leased::mayServe);
         registerRecordApis(
                 led,
                 partitions,
@@ -297,7 +298,7 @@ final class KafkaWiring {
             TransactionSettings transactions) {
         ProduceHandler produce = new ProduceHandler(
                 new AppendTargets(
-                        new LedPartitions<>(partitions::log, led.image(), led.mayServe()),
+                        new LedPartitions<>(partitions::log, led.image(), led.mayServe(), led.mayServeWithoutLease()),
                         partitions::isArriving,
                         () -> writeRouter),
                 verifier,

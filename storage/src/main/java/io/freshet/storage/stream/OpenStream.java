@@ -128,6 +128,12 @@ final class OpenStream implements StreamLog {
     }
 
     @Override
+    public boolean usesOnly(String name) {
+        WalLane current = lane;
+        return current.name().equals(name) && tail.isOnlyIn(current);
+    }
+
+    @Override
     public boolean isOverloaded() {
         return parts.backpressure().isOverloaded(lane);
     }

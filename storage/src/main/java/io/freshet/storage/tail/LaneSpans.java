@@ -44,6 +44,18 @@ final class LaneSpans {
         return spans.get(index).lane();
     }
 
+    /** Whether all offsets from {@code fromOffset} to {@code endOffset} are in {@code lane} or in sealed WALs. */
+    boolean isOnlyIn(int lane, long fromOffset, long endOffset) {
+        for (int i = 0; i < spans.size(); i++) {
+            long end = i + 1 < spans.size() ? spans.get(i + 1).startOffset() : endOffset;
+            int holder = spans.get(i).lane();
+            if (end > fromOffset && holder != lane && holder != RecoveredRecord.FOREIGN) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** First offset at or behind {@code fromOffset} that is in {@code lane}; {@link Long#MAX_VALUE} if there is none. */
     long firstIn(int lane, long fromOffset) {
         for (int i = 0; i < spans.size(); i++) {

@@ -504,6 +504,11 @@ public final class StreamTail {
         return index < entries.count() ? Math.min(first, entries.get(index).lsn()) : first;
     }
 
+    /** Whether all uncommitted records are in {@code lane} or in sealed WALs. */
+    public synchronized boolean isOnlyIn(WalLane lane) {
+        return !parked.isAny() && spans.isOnlyIn(lane.index(), committedEndOffset, endOffset);
+    }
+
     /** Whether a lane holds durable records of this stream that are not committed. */
     public boolean needsWal() {
         return durableEndOffset > committedEndOffset || hasParked();

@@ -177,6 +177,14 @@ public final class ProcessStorage {
         return lane == null ? Optional.empty() : lane.failure();
     }
 
+    /** As {@link S3Wal#checkFence}; false without an S3 WAL. */
+    public CompletableFuture<Boolean> checkFence(long unfencedAtNs, long unfencedAtWallMs) {
+        S3Wal slots = s3Wal;
+        return slots == null
+                ? CompletableFuture.completedFuture(false)
+                : slots.checkFence(unfencedAtNs, unfencedAtWallMs);
+    }
+
     /** Why the S3 lane takes nothing any more, if so. */
     public Optional<FreshetException> slotsFailure() {
         return slotWals.values().stream()

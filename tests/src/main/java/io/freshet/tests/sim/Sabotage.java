@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim;
 
+import io.freshet.broker.membership.LeaseExtension;
 import io.freshet.metadata.ClusterController;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.storage.read.SegmentReader;
@@ -44,6 +45,11 @@ public class Sabotage {
     /** Whether transaction coordinators respect their broker's lease. */
     public boolean leasesCoordinators() {
         return true;
+    }
+
+    /** What a broker without a lease checks for a fence. */
+    public LeaseExtension.Wal fenceChecks(LeaseExtension.Wal real) {
+        return real;
     }
 
     /** Whether open transactions are compared with their coordinators. */

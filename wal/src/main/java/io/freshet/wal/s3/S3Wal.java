@@ -54,6 +54,7 @@ public final class S3Wal implements WriteAheadLog {
     private final LaneRetries retries;
     private final boolean isInMainStore;
     private final @Nullable StoreWatch watch;
+    private final FenceCheck fenceCheck;
 
     private S3Wal(
             S3WalConfig config,
@@ -85,6 +86,13 @@ public final class S3Wal implements WriteAheadLog {
         this.watch = WalEpochs.isExpress(config.brokerEpoch())
                 ? new StoreWatch(parts, stores, opened.placement(), lane)
                 : null;
+        this.fenceCheck = new FenceCheck(
+                new WalKey(config.brokerId(), config.brokerEpoch()),
+                lane,
+                stores.main(),
+                targets.all().get(0).store(),
+                retries,
+                services.clock());
         if (watch != null) {
             watch.start();
             metrics.gauge(
@@ -216,6 +224,21 @@ public final class S3Wal implements WriteAheadLog {
         boolean isDegraded = watch != null && watch.availableStores() < WalPlacement.EXPRESS_STORES;
         boolean isUrgent = (isDegraded && slots > 0) || (!isInMainStore && slots >= SLOTS_BEFORE_UPLOAD);
         return isUrgent ? URGENT_UPLOAD_AGE_MS : Long.MAX_VALUE;
+    }
+
+    /**
+     * Completes with true if no other process had fenced this WAL when this method was called, and with false if that cannot be
+     * proved, which it never can for an express WAL. A fence that is found becomes the {@link #failure()}.
+     *
+     * @param unfencedAtNs the latest time at which the quorum confirmed the broker's session, on the monotonic clock
+     * @param unfencedAtWallMs the same time on the wall clock
+     */
+    public CompletableFuture<Boolean> checkFence(long unfencedAtNs, long unfencedAtWallMs) {
+        return watch != null
+                ? CompletableFuture.completedFuture(false)
+                : CompletableFuture.completedFuture(new FenceWatch.Proof(unfencedAtNs, unfencedAtWallMs))
+                        .thenComposeAsync(fenceCheck::run, tasks)
+                        .exceptionally(error -> false);
     }
 
     /** The three stores of an express WAL; empty for other WALs. */

@@ -95,7 +95,7 @@ public final class S3WalRecovery {
     private CompletableFuture<Void> sealSingle(WalState wal) {
         SingleStoreSlots source = new SingleStoreSlots(wal, stores, retries);
         return source.sizes(Long.MAX_VALUE)
-                .thenCompose(slots -> new WalEnd(writerId, source, registry, format, tasks, retries)
+                .thenCompose(slots -> new WalEnd(writerId, stores.main(), source, registry, format, tasks, retries)
                         .find(wal, slots)
                         .thenCompose(endSlot -> read(wal, source, slots, endSlot)))
                 .thenCompose(content -> source.verifyMark().thenCompose(verified -> seal(wal, content)));

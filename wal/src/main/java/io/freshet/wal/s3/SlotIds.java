@@ -14,8 +14,10 @@ import org.slf4j.LoggerFactory;
  */
 final class SlotIds {
     private static final Logger LOG = LoggerFactory.getLogger(SlotIds.class);
-    private static final int RANGE = 1024;
-    private static final int LOW = 256;
+    private static final int RANGE = 1 << 17;
+
+    /** The WAL can write this many slots while the quorum is unavailable. */
+    private static final int LOW = 1 << 16;
 
     private final WalRegistry registry;
     private final SerialTasks tasks;

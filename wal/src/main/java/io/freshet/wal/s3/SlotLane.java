@@ -38,6 +38,7 @@ final class SlotLane implements SlotWrite.Listener {
     private final SlotIds ids;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final ArrayDeque<SlotWrite> inFlight = new ArrayDeque<>();
+    private final ArrayDeque<Awaited> awaited = new ArrayDeque<>();
     private long inFlightBytes;
     private long nextSlot;
     private Scheduler.@Nullable Cancellable timer;
@@ -51,6 +52,8 @@ final class SlotLane implements SlotWrite.Listener {
     private volatile @Nullable FreshetException stalledBy;
     private volatile @Nullable FreshetException failure;
     private volatile boolean hasEnded;
+
+    private record Awaited(long endSlot, CompletableFuture<Boolean> isAcknowledged) {}
 
     /** The collaborators of a lane, made at opening. */
     record Parts(
@@ -223,7 +226,33 @@ final class SlotLane implements SlotWrite.Listener {
                 writers.answered(now(), batch.sizeBytes(), batch.entries().size());
             }
             complete(slot);
+            completeAwaited();
         }
+    }
+
+    /** The first slot that has not been put. Within a task. */
+    long nextSlot() {
+        return nextSlot;
+    }
+
+    /** Completes with true when all slots below {@code endSlot} are acknowledged, or with false if the lane stops. Within a task. */
+    CompletableFuture<Boolean> whenAcknowledged(long endSlot) {
+        Awaited one = new Awaited(endSlot, new CompletableFuture<>());
+        awaited.add(one);
+        completeAwaited();
+        return one.isAcknowledged;
+    }
+
+    private void completeAwaited() {
+        boolean isStopped = failure != null || hasEnded;
+        while (!awaited.isEmpty() && (isStopped || awaited.element().endSlot <= ackedSlots)) {
+            awaited.remove().isAcknowledged.complete(!isStopped);
+        }
+    }
+
+    /** Within a task. */
+    FenceWatch fenceWatch() {
+        return fenceWatch;
     }
 
     private void complete(SlotWrite slot) {
@@ -310,6 +339,7 @@ final class SlotLane implements SlotWrite.Listener {
             slot.entries().forEach(entry -> fail(entry, cause));
         }
         slotsInFlight = 0;
+        completeAwaited();
         failQueued();
         if (isClosing) {
             end();

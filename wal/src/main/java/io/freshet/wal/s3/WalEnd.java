@@ -29,23 +29,30 @@ final class WalEnd {
     private static final Logger LOG = LoggerFactory.getLogger(WalEnd.class);
     private static final int TRIES = 10;
 
+    /** A slot or two are lost to puts that were in flight, or to another recoverer. More mean that the owner is still writing. */
+    private static final int LOST_SLOTS_BEFORE_ANNOUNCING = 3;
+
     private final int writerId;
+    private final ObjectStore main;
     private final SingleStoreSlots source;
     private final ObjectStore store;
     private final WalRegistry registry;
     private final SlotFormat format;
     private final SerialTasks tasks;
     private final LaneRetries retries;
+    private int lostSlots;
 
     /** @param writerId broker that signs the fences */
     WalEnd(
             int writerId,
+            ObjectStore main,
             SingleStoreSlots source,
             WalRegistry registry,
             SlotFormat format,
             SerialTasks tasks,
             LaneRetries retries) {
         this.writerId = writerId;
+        this.main = main;
         this.source = source;
         this.store = source.store();
         this.registry = registry;
@@ -139,7 +146,7 @@ final class WalEnd {
                                     key(wal, slot), format.fence(name).body()))
                     .thenCompose(outcome -> {
                         if (outcome != PutOutcome.CREATED) {
-                            return cameFirst(wal, slots, slot);
+                            return slotLost(wal).thenCompose(noted -> cameFirst(wal, slots, slot));
                         }
                         LOG.info(
                                 "Fenced the S3 WAL of broker {} epoch {} at slot {}",
@@ -149,6 +156,15 @@ final class WalEnd {
                         return CompletableFuture.completedFuture(slot);
                     });
         });
+    }
+
+    /** An owner that serves without its lease could always be faster, so it is asked to stop. A failed attempt is repeated later. */
+    private CompletableFuture<Void> slotLost(WalState wal) {
+        return ++lostSlots % LOST_SLOTS_BEFORE_ANNOUNCING != 0
+                ? CompletableFuture.completedFuture(null)
+                : retries.<Void>repeat(
+                                1, () -> WalNotes.announceTakeover(main, wal.brokerId(), wal.brokerEpoch(), writerId))
+                        .exceptionally(error -> null);
     }
 
     /** The slot exists after all: a slot of the owner, another's fence, or our own after a lost answer. Reading will tell. */

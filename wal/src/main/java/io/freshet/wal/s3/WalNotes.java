@@ -53,6 +53,12 @@ public final class WalNotes {
         return main.put(ObjectKeys.walEndKey(brokerId, walEpoch), encodeEnd(endSlot));
     }
 
+    /** Makes the {@link FenceCheck}s of the WAL's owner fail. */
+    static CompletableFuture<Void> announceTakeover(ObjectStore main, int brokerId, long walEpoch, int byBrokerId) {
+        return main.put(
+                ObjectKeys.walTakeoverKey(brokerId, walEpoch), TextObjects.encode(List.of("broker " + byBrokerId)));
+    }
+
     private static List<ByteBuffer> encodeEnd(long endSlot) {
         return TextObjects.encode(List.of(END + endSlot));
     }

@@ -47,9 +47,11 @@ final class WalRemoval {
     /** Deletes everything that is left of a retired WAL. */
     CompletableFuture<Void> deleteAll(WalState wal) {
         inOwnStores(wal, store -> deleteListed(wal, store));
+        String takeover = ObjectKeys.walTakeoverKey(wal.brokerId(), wal.brokerEpoch());
         List<String> notes = wal.placement().isMain()
-                ? List.of()
+                ? List.of(takeover)
                 : List.of(
+                        takeover,
                         ObjectKeys.walPlacementKey(wal.brokerId(), wal.brokerEpoch()),
                         ObjectKeys.walEndKey(wal.brokerId(), wal.brokerEpoch()));
         return deleteListed(wal, stores.main()).thenCompose(done -> delete(wal, stores.main(), notes));

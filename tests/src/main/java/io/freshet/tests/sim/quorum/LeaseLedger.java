@@ -4,6 +4,8 @@ package io.freshet.tests.sim.quorum;
 import io.freshet.metadata.MemberState;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicIdPartition;
 
 /** What brokers were promised by leases, and whether they keep within them. */
 public final class LeaseLedger {
@@ -16,6 +18,7 @@ public final class LeaseLedger {
     private final QuorumLedger ledger;
     private final Map<Registration, Long> leases = new HashMap<>();
     private final Map<Registration, Long> revokedAtNanos = new HashMap<>();
+    private final Map<TopicIdPartition, TreeMap<Integer, Long>> openings = new HashMap<>();
 
     LeaseLedger(QuorumWorld world, QuorumLedger ledger) {
         this.world = world;
@@ -58,6 +61,41 @@ public final class LeaseLedger {
                 heldNanos >= LONGEST_LEASE_NANOS,
                 () -> member + " is taken for dead by node " + controllerId + " while its lease lasts, which began "
                         + heldNanos / 1_000_000 + " ms ago");
+    }
+
+    /** A broker acknowledges a write that it may acknowledge without its lease if the write is in its S3 WAL. */
+    public void acknowledges(int brokerId, long brokerEpoch, Object partition, boolean isInS3Wal) {
+        Long sentNanos = leases.get(new Registration(brokerId, brokerEpoch));
+        if (!isInS3Wal || sentNanos == null) {
+            acknowledges(brokerId, brokerEpoch, partition);
+        } else if (world.time.nowNanos() > sentNanos + LONGEST_LEASE_NANOS) {
+            world.counts.add(
+                    partition instanceof TopicIdPartition
+                            ? "acknowledged without a lease"
+                            : "coordinator responds without a lease");
+        }
+    }
+
+    /** A broker has opened the partition. */
+    public void opened(TopicIdPartition partition, int leaderEpoch) {
+        openings.computeIfAbsent(partition, first -> new TreeMap<>()).putIfAbsent(leaderEpoch, world.time.nowNanos());
+    }
+
+    /** A broker without a lease serves a read, which is wrong if the partition has had another leader for longer than {@code allowedMs}. */
+    public void readsWithoutLease(TopicIdPartition partition, int leaderEpoch, long readAtNanos, long allowedMs) {
+        world.counts.add("read without a lease");
+        Map.Entry<Integer, Long> next =
+                openings.getOrDefault(partition, new TreeMap<>()).higherEntry(leaderEpoch);
+        if (next == null || next.getValue() >= readAtNanos || world.sabotage.leavesLeasesUnaudited()) {
+            return;
+        }
+        world.counts.add("read from a replaced leader");
+        long staleMs = (readAtNanos - next.getValue()) / 1_000_000;
+        ledger.check(
+                staleMs < allowedMs * 103 / 100,
+                () -> "The leader of " + partition + " in epoch " + leaderEpoch
+                        + " serves a read when its lease is over, " + staleMs + " ms after epoch " + next.getKey()
+                        + " was opened");
     }
 
     /** A broker acknowledges an append to {@code partition}. */

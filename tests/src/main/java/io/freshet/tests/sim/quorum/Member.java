@@ -7,6 +7,7 @@ import io.freshet.broker.membership.Membership;
 import io.freshet.broker.membership.MembershipConfig;
 import io.freshet.broker.partition.MovingPartitions;
 import io.freshet.broker.partition.Ownership;
+import io.freshet.broker.partition.PartitionLog;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.ClusterController;
@@ -112,6 +113,15 @@ public final class Member {
     public boolean mayServe() {
         Membership present = membership;
         return isReady && !isOver && present != null && (present.lease().isHeld() || world.sabotage.ignoresLeases());
+    }
+
+    /** Whether it believes that it may serve {@code log}, perhaps without its lease. */
+    public boolean mayServe(PartitionLog log) {
+        return mayServe()
+                || (isReady
+                        && !isOver
+                        && log.isGuardedByFence()
+                        && membership().lease().isExtended());
     }
 
     void start() {

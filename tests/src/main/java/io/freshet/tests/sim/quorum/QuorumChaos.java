@@ -12,6 +12,7 @@ final class QuorumChaos {
 
     private final QuorumWorld world;
     private final SimRandom random;
+    private long splitUntilNanos;
     private boolean isOver;
 
     QuorumChaos(QuorumWorld world) {
@@ -128,16 +129,26 @@ final class QuorumChaos {
         world.counts.add("most voters crash at once");
         List<SimNode> voters =
                 new ArrayList<>(world.nodes.stream().filter(SimNode::isVoter).toList());
+        long outageMs = longOutageMs("quorum is lost for long");
         for (int i = voters.size() / 2 + 1; i > 0; i--) {
             SimNode voter = voters.remove(random.below(voters.size()));
             voter.crash();
-            voter.startAfter(random.between(50, 4_000));
+            voter.startAfter(outageMs + random.between(50, 4_000));
         }
+    }
+
+    /** In some cases, how much longer a fault lasts, so that brokers serve without their leases for a while. */
+    private long longOutageMs(String what) {
+        if (!world.hasLongOutages || !random.chance(0.3)) {
+            return 0;
+        }
+        world.counts.add(what);
+        return random.between(4_000, 12_000);
     }
 
     private void partition(QuorumSwarm swarm) {
         if (world.network.isAnyShut()) {
-            if (random.chance(0.15)) {
+            if (world.time.nowNanos() >= splitUntilNanos && random.chance(0.15)) {
                 world.network.openAll();
             }
             return;
@@ -151,6 +162,7 @@ final class QuorumChaos {
                     world.nodes.stream().map(node -> random.chance(0.5)).toList();
             Predicate<SimNode> isHere = node -> isOne ? node == alone : sides.get(node.id());
             shut(isHere, true);
+            splitUntilNanos = world.time.nowNanos() + longOutageMs("network is split for long") * 1_000_000;
         } else if (random.chance(swarm.oneWayPartitions)) {
             world.counts.add("network is split in one direction");
             SimNode from = leaderOr(world.nodes.get(random.below(world.nodes.size())));

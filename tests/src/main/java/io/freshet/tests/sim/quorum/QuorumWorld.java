@@ -48,6 +48,9 @@ public final class QuorumWorld {
     /** Whether a broker may be gone for good: not if others cannot read what it has written. */
     public boolean mayLoseBroker = true;
 
+    /** Whether some quorum outages and network splits last for many sessions. */
+    public boolean hasLongOutages;
+
     /** The number of racks; set it before a node starts. */
     public int racks = 2;
 

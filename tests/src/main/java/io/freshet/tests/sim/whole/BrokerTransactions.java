@@ -21,6 +21,7 @@ import io.freshet.broker.transaction.TransactionReconciler;
 import io.freshet.broker.transaction.WriteMarkersHandler;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.metadata.QuorumNode;
+import io.freshet.tests.sim.quorum.LeaseLedger;
 import io.freshet.tests.sim.quorum.Member;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Proxy;
@@ -33,6 +34,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.metrics.Metrics;
@@ -141,19 +143,35 @@ final class BrokerTransactions implements AutoCloseable {
 
     /** A request to the coordinator, whose response passes the lease check as it does in the broker. */
     <T> CompletableFuture<T> coordinate(Function<TransactionCoordination, CompletableFuture<T>> request) {
-        return request.apply(coordination)
-                .thenCompose(result -> LeaseGate.awaitLease(
-                                coordinated, member.run().process())
-                        .thenApply(isLeased -> {
-                            if (!isLeased) {
-                                throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
-                            }
-                            cluster.quorum()
-                                    .ledger
-                                    .leases()
-                                    .acknowledges(member.id(), member.brokerEpoch(), "its transaction coordinator");
-                            return result;
-                        }));
+        return request.apply(coordination).thenCompose(result -> {
+            long readAtNanos = cluster.storage().time.nowNanos();
+            return LeaseGate.awaitLease(coordinated, member.run().process(), Topic.TRANSACTION_STATE_TOPIC_NAME)
+                    .thenApply(isLeased -> {
+                        if (!isLeased) {
+                            throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
+                        }
+                        audit(readAtNanos);
+                        return result;
+                    });
+        });
+    }
+
+    /** Without the lease, only a coordinator on the S3 WAL may respond, and only if it had not been replaced. */
+    private void audit(long readAtNanos) {
+        LeaseLedger leases = cluster.quorum().ledger.leases();
+        List<Partition> shards = member.storage() instanceof RealStorage storage
+                ? storage.partitions().stream()
+                        .filter(partition -> partition.id().topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME))
+                        .toList()
+                : List.of();
+        leases.acknowledges(
+                member.id(),
+                member.brokerEpoch(),
+                "its transaction coordinator",
+                shards.stream().allMatch(RealPartition::isOnS3Wal));
+        if (!member.membership().lease().isHeld()) {
+            shards.forEach(shard -> leases.readsWithoutLease(shard.id(), shard.leaderEpoch(), readAtNanos, 0));
+        }
     }
 
     TransactionVerifier verifier() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim.whole;
 
+import io.freshet.broker.membership.LeaseExtension;
 import io.freshet.broker.partition.AppendTerms;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionLog.Appended;
@@ -23,15 +24,19 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** A real partition, which takes requests as long as its broker's lease is held, and acknowledges none after that. */
+/** A real partition, which takes requests as long as its broker's lease is held or extended, and acknowledges none after that. */
 record RealPartition(World world, LeaseLedger leases, Member member, Partition partition) implements ServedPartition {
+    static boolean isOnS3Wal(Partition partition) {
+        return partition.stream().lane().equals("s3");
+    }
+
     private long streamId() {
         return partition.stream().streamId();
     }
 
     @Override
     public void produce(ByteBuffer batch, Consumer<Reply> reply) {
-        if (!member.mayServe()) {
+        if (!member.mayServe(partition)) {
             reply.accept(Reply.of(Reply.Kind.NOT_LEADER));
             return;
         }
@@ -55,7 +60,7 @@ record RealPartition(World world, LeaseLedger leases, Member member, Partition p
     }
 
     private void answered(Known known, boolean isDurable, Consumer<Reply> reply) {
-        if (!isDurable || !member.mayServe()) {
+        if (!isDurable || !member.mayServe(partition)) {
             world.counts.add(isDurable ? "durable when the lease is over" : "append fails");
             reply.accept(Reply.of(Reply.Kind.RETRY));
             return;
@@ -65,7 +70,7 @@ record RealPartition(World world, LeaseLedger leases, Member member, Partition p
                 partition.highWatermark() >= known.endOffset(),
                 () -> partition.id() + ": " + known + " is acknowledged, the high watermark is only "
                         + partition.highWatermark());
-        leases.acknowledges(member.id(), member.brokerEpoch(), partition.id());
+        leases.acknowledges(member.id(), member.brokerEpoch(), partition.id(), isOnS3Wal(partition));
         if (world.ledger.knows(streamId())) {
             world.ledger.durable(streamId(), partition.leaderEpoch(), known);
         }
@@ -74,9 +79,13 @@ record RealPartition(World world, LeaseLedger leases, Member member, Partition p
 
     @Override
     public void fetch(long offset, int maxBytes, Consumer<Reply> reply) {
-        if (!member.mayServe() || partition.isFailed()) {
+        if (!member.mayServe(partition) || partition.isFailed()) {
             reply.accept(Reply.of(Reply.Kind.NOT_LEADER));
             return;
+        }
+        if (!member.membership().lease().isHeld()) {
+            leases.readsWithoutLease(
+                    partition.id(), partition.leaderEpoch(), world.time.nowNanos(), LeaseExtension.VALID_MS);
         }
         new ReadsOfStream(world, member.run().process(), streamId())
                 .fetch(

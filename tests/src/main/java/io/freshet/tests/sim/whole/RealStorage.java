@@ -2,6 +2,7 @@
 package io.freshet.tests.sim.whole;
 
 import io.freshet.broker.load.LoadReporter;
+import io.freshet.broker.membership.LeaseExtension;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionContext;
 import io.freshet.broker.partition.PartitionLog;
@@ -234,6 +235,13 @@ final class RealStorage implements MemberStorage, ServingProcess {
         });
         Serving present = serving;
         if (present != null) {
+            // It ends with the lease.
+            LeaseExtension.start(
+                    member.membership().lease(),
+                    world.sabotage.fenceChecks(present.storage::checkFence),
+                    -1,
+                    process,
+                    process);
             walWatch = end.watchWal(present.storage::slotsFailure, process);
             look(present);
         }
@@ -261,6 +269,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
             long streamId = partition.stream().streamId();
             world.time.note(process, "opens stream", streamId, partition.logEndOffset());
             world.counts.add("partition is opened");
+            cluster.quorum().ledger.leases().opened(partition.id(), partition.leaderEpoch());
             if (partition.stream().committedEndOffset() < partition.logEndOffset()) {
                 world.counts.add("partition opens with records of a WAL");
             }

@@ -83,6 +83,7 @@ final class WholeCluster implements Cluster {
         this.random = quorum.random.fork();
         this.truth = new ClusterState(states.lend());
         storage.found(this);
+        quorum.hasLongOutages = true;
         quorum.mayLoseBroker = !storage.lanes.contains("block") && mistake != MistakeKind.LANES_CHANGE;
         int walBytes = WAL_BLOCK_BYTES * (int) random.between(18, 62);
         this.volumes = new Volumes(storage, quorum.nodes.size(), walBytes);

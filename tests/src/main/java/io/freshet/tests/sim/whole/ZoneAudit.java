@@ -15,6 +15,7 @@ import io.freshet.tests.sim.Ledger.Known;
 import io.freshet.tests.sim.SimBatches;
 import io.freshet.tests.sim.World;
 import io.freshet.tests.sim.quorum.Course;
+import io.freshet.tests.sim.quorum.LeaseLedger;
 import io.freshet.tests.sim.quorum.Member;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -141,6 +142,7 @@ final class ZoneAudit {
     }
 
     private void responded(Member member, Partitions partitions, Map<Integer, Known> sent, ProduceResponse response) {
+        LeaseLedger leases = cluster.quorum().ledger.leases();
         for (var topic : response.data().responses()) {
             for (var result : topic.partitionResponses()) {
                 if (result.errorCode() != Errors.NONE.code()) {
@@ -149,7 +151,12 @@ final class ZoneAudit {
                 TopicPartition name = new TopicPartition(nameOf(topic.name(), topic.topicId()), result.index());
                 // A result that waits for those of other partitions may leave after the lease has expired.
                 if (topic.partitionResponses().size() == 1) {
-                    cluster.quorum().ledger.leases().acknowledges(member.id(), member.brokerEpoch(), name);
+                    partitions
+                            .log(name)
+                            .ifPresentOrElse(
+                                    log -> leases.acknowledges(
+                                            member.id(), member.brokerEpoch(), log.id(), RealPartition.isOnS3Wal(log)),
+                                    () -> leases.acknowledges(member.id(), member.brokerEpoch(), name));
                 }
                 acknowledged(partitions, name, Objects.requireNonNull(sent.get(result.index())), result.baseOffset());
             }

@@ -99,7 +99,8 @@ final class ZoneBroker {
     private ProduceHandler produceHandler(Partitions partitions, TransactionVerifier verifier) {
         ProduceHandler handler = new ProduceHandler(
                 new AppendTargets(
-                        new LedPartitions<>(partitions::log, this::image, member::mayServe), partitions::isArriving),
+                        new LedPartitions<>(partitions::log, this::image, member::mayServe, member::mayServe),
+                        partitions::isArriving),
                 verifier,
                 () -> true,
                 process,

@@ -7,6 +7,7 @@ import io.freshet.broker.fetch.FetchSessions;
 import io.freshet.broker.fetch.FetchSource;
 import io.freshet.broker.fetch.LocalSource;
 import io.freshet.broker.fetch.WantedPartition;
+import io.freshet.broker.membership.AllPartitionsServed;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.Partitions;
 import io.freshet.broker.zones.map.Route;
@@ -20,6 +21,7 @@ import io.freshet.tests.sim.SimProcess;
 import io.freshet.tests.sim.quorum.Member;
 import io.micrometer.core.instrument.Gauge;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -43,6 +45,7 @@ final class ZoneFetches {
             ZoneBroker broker) {
         SimProcess process = broker.process();
         this.broker = broker;
+        BooleanSupplier served = new AllPartitionsServed(member.membership().lease(), partitions::open, process);
         this.owner = new OwnerService(new OwnerService.Parts(
                 member.brokerEpoch(),
                 broker.calls(),
@@ -50,7 +53,7 @@ final class ZoneFetches {
                         .log(key.id().topicPartition())
                         .filter(key::matches)
                         .map(zones.sabotage()::owned),
-                member::mayServe,
+                () -> member.mayServe() || (!member.isOver() && served.getAsBoolean()),
                 process,
                 process,
                 process.pool()));
@@ -70,7 +73,7 @@ final class ZoneFetches {
         this.subscriptions =
                 storage.meters().get("freshet.zone.reader.partitions").gauge();
         this.handler = new FetchHandler(
-                new LedPartitions<>(partitions::log, broker::image, member::mayServe),
+                new LedPartitions<>(partitions::log, broker::image, member::mayServe, member::mayServe),
                 FetchSessions.create(process, 0),
                 process,
                 FetchHandler.DEFAULT_MAX_BYTES,

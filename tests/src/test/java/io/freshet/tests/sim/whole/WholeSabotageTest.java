@@ -3,6 +3,7 @@ package io.freshet.tests.sim.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.membership.LeaseExtension;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.storage.SegmentCheckpoint;
@@ -149,6 +150,17 @@ class WholeSabotageTest {
                 },
                 Sabotage.NONE);
         assertThat(violation).contains("when its lease is over");
+    }
+
+    @Test
+    void findsALeaseThatIsExtendedWithoutAFenceCheck() {
+        String violation = found("lease: extended without a fence check", 1, QuorumSabotage.NONE, new Sabotage() {
+            @Override
+            public LeaseExtension.Wal fenceChecks(LeaseExtension.Wal real) {
+                return (atNs, atWallMs) -> CompletableFuture.completedFuture(true);
+            }
+        });
+        assertThat(violation).contains("serves a read when its lease is over");
     }
 
     @Test

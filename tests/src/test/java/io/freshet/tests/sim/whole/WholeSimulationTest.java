@@ -43,6 +43,8 @@ class WholeSimulationTest {
             "trim",
             "compaction",
             "durable when the lease is over",
+            "acknowledged without a lease",
+            "read without a lease",
             "partition opens with records of a WAL");
 
     @TempDir

@@ -34,7 +34,7 @@ public final class OwnerService implements AutoCloseable {
      * The collaborators.
      *
      * @param logs the partition, if it is open on this broker with that topic ID and leader epoch
-     * @param mayServe whether this broker holds its lease
+     * @param mayServe whether this broker may serve all of its partitions
      */
     public record Parts(
             long brokerEpoch,

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.freshet.broker.fake.ManualScheduler;
+import io.freshet.common.runtime.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class LeaseExtensionTest {
+    private static final long LEASE_MS = 2_000;
+
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final List<CompletableFuture<Boolean>> checks = new ArrayList<>();
+    private long nowMs;
+    private final Clock clock = new Clock() {
+        @Override
+        public long wallMs() {
+            return nowMs;
+        }
+
+        @Override
+        public long nanoTime() {
+            return nowMs * 1_000_000;
+        }
+    };
+    private final Lease lease = new Lease(clock);
+
+    /** The result of the checks that begin from now on; null leaves them in flight. */
+    private @Nullable Boolean result = true;
+
+    private void start(long maxMs) {
+        renew();
+        LeaseExtension.start(lease, (atNs, atWallMs) -> check(), maxMs, clock, scheduler);
+    }
+
+    private CompletableFuture<Boolean> check() {
+        CompletableFuture<Boolean> check =
+                result == null ? new CompletableFuture<>() : CompletableFuture.completedFuture(result);
+        checks.add(check);
+        return check;
+    }
+
+    private void renew() {
+        lease.renew(new Lease.Renewal(clock.nanoTime(), nowMs, (nowMs + LEASE_MS) * 1_000_000));
+    }
+
+    private void pass(long ms) {
+        for (long step = 0; step < ms; step += 10) {
+            nowMs += 10;
+            scheduler.advance(10);
+        }
+    }
+
+    @Test
+    void nothingIsCheckedWhileHeartbeatsSucceed() {
+        start(-1);
+        for (int beat = 0; beat < 20; beat++) {
+            pass(500);
+            renew();
+        }
+        assertThat(checks).isEmpty();
+        assertThat(lease.isExtended()).isFalse();
+    }
+
+    @Test
+    void serviceContinuesWithoutAGapUntilChecksFail() {
+        start(-1);
+        while (nowMs < 20_000) {
+            pass(10);
+            assertThat(lease.isHeldOrExtended()).as("at %d ms", nowMs).isTrue();
+        }
+        assertThat(lease.isHeld()).isFalse();
+        assertThat(checks).hasSizeBetween(70, 76);
+
+        result = false;
+        pass(LeaseExtension.VALID_MS);
+        assertThat(lease.isHeldOrExtended()).isFalse();
+    }
+
+    @Test
+    void theLimitEndsTheExtension() {
+        start(5_000);
+        pass(LEASE_MS + 4_990);
+        assertThat(lease.isExtended()).isTrue();
+        pass(10);
+        assertThat(lease.isExtended()).isFalse();
+    }
+
+    @Test
+    void aLimitOfZeroDisablesIt() {
+        start(0);
+        pass(LEASE_MS);
+        assertThat(lease.isHeldOrExtended()).isFalse();
+        assertThat(checks).isEmpty();
+    }
+
+    @Test
+    void anEndedSessionIsNotExtended() {
+        start(-1);
+        pass(5_000);
+        lease.end();
+        assertThat(lease.isHeldOrExtended()).isFalse();
+        pass(100);
+        assertThat(scheduler.taskCount()).isZero();
+    }
+
+    @Test
+    void aWaitingTaskNeedsACheckThatBeganAfterIt() {
+        start(-1);
+        pass(5_000);
+        result = null;
+        pass(250);
+        AtomicBoolean hasRun = new AtomicBoolean();
+        lease.whenConfirmed(() -> hasRun.set(true));
+
+        checks.get(checks.size() - 1).complete(true);
+        assertThat(hasRun).isFalse();
+
+        result = true;
+        pass(50);
+        assertThat(hasRun).isTrue();
+    }
+}
