@@ -80,6 +80,21 @@ class LaneSwitchTest {
     }
 
     @Test
+    void dependsOnTheOldLaneUntilItsRecordsAreCommitted() {
+        TestOwner owner = startWithTwoLanes();
+        append(owner, 2);
+        assertThat(owner.log().usesOnly(FIRST)).isTrue();
+        owner.log().useLane(SECOND);
+        append(owner, 2);
+        flushAll();
+        assertThat(owner.log().usesOnly(FIRST)).isFalse();
+        assertThat(owner.log().usesOnly(SECOND)).isFalse();
+
+        fixture.uploadNow();
+        assertThat(owner.log().usesOnly(SECOND)).isTrue();
+    }
+
+    @Test
     void goesThereAndBackAgainInOrder() {
         TestOwner owner = startWithTwoLanes();
         for (int i = 0; i < 4; i++) {

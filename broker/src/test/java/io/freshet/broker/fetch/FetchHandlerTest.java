@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.fetch;
 
+import io.freshet.broker.partition.PartitionQueries;
+import io.freshet.broker.partition.LedPartitions;
 import static io.freshet.broker.fake.ScriptedPartitions.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -101,6 +103,28 @@ class FetchHandlerTest {
         assertThat(answer.errorCode()).isEqualTo(Errors.NONE.code());
         assertThat(answer.records()).isInstanceOf(SlicedRecords.class);
         assertThat(((SlicedRecords) answer.records()).slices()).hasSize(slices);
+    }
+
+    @Test
+    void withoutTheLeaseAConsumerBeyondTheEndIsNotReset() {
+        ScriptedPartition partition = partitions.open("a");
+        partition.add(batch(0, 1, 2)).advance();
+        LedPartitions<PartitionQueries> led = partitions.led();
+        FetchHandler extended = new FetchHandler(
+                new LedPartitions<>(led.open(), led.image(), () -> false, log -> true),
+                FetchSessions.create(Clock.system(), 16),
+                scheduler,
+                FetchHandler.DEFAULT_MAX_BYTES,
+                new SimpleMeterRegistry(),
+                Rights.ALL);
+        FakeRequest within = new FakeRequest(fetch(partition, from(partition, 0, 1 << 20)).build(NEWEST));
+        FakeRequest beyond = new FakeRequest(fetch(partition, from(partition, 3, 1 << 20)).build(NEWEST));
+
+        extended.handle(within);
+        extended.handle(beyond);
+
+        assertRecords(only(within), 1);
+        assertThat(only(beyond).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
     }
 
     @Test

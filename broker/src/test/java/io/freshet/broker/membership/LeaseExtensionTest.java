@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.membership;
 
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.TopicIdPartition;
+import io.freshet.broker.coordinator.LeaseGate;
+import io.freshet.broker.fake.MemoryPartitionLogs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.fake.ManualScheduler;
@@ -108,6 +113,29 @@ class LeaseExtensionTest {
         assertThat(lease.isHeldOrExtended()).isFalse();
         pass(100);
         assertThat(scheduler.taskCount()).isZero();
+    }
+
+    @Test
+    void aPartitionThatTheFenceDoesNotGuardNeedsTheLeaseAndSoDoesItsCoordinator() {
+        try (MemoryPartitionLogs open = new MemoryPartitionLogs()) {
+            LeasedPartitions leased = new LeasedPartitions(open, lease);
+            TopicIdPartition offsets = new TopicIdPartition(Uuid.randomUuid(), 0, Topic.GROUP_METADATA_TOPIC_NAME);
+            open.open(offsets, 0, null);
+            start(-1);
+            assertThat(leased.log(offsets.topicPartition())).isPresent();
+
+            pass(5_000);
+            CompletableFuture<Boolean> groups = LeaseGate.awaitLease(leased, scheduler, offsets.topic());
+            CompletableFuture<Boolean> transactions = LeaseGate.awaitLease(leased, scheduler, Topic.TRANSACTION_STATE_TOPIC_NAME);
+            assertThat(leased.log(offsets.topicPartition())).isEmpty();
+            assertThat(transactions).isNotDone();
+
+            pass(50);
+            assertThat(transactions).isCompletedWithValue(true);
+            pass(2_000);
+            assertThat(groups).isCompletedWithValue(false);
+            assertThat(lease.isAwaited()).isFalse();
+        }
     }
 
     @Test

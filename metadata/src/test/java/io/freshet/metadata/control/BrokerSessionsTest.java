@@ -62,9 +62,17 @@ class BrokerSessionsTest {
     }
 
     @Test
+    void afterAnOutageEverybodyHasAFullSession() {
+        long heardAtNs = clock.nanoTime();
+        clock.advanceMs(2 * SESSION_MS + 1);
+        sessions.begin(PRESENT, OptionalLong.of(heardAtNs));
+        assertThat(endsAfterMs(1)).isEqualTo(SESSION_MS);
+    }
+
+    @Test
     void everybodyHasATurnToBeHeardOf() {
         long heardAtNs = clock.nanoTime();
-        clock.advanceMs(10_000);
+        clock.advanceMs(2 * SESSION_MS);
         sessions.begin(PRESENT, OptionalLong.of(heardAtNs));
         clock.advanceMs(SESSION_MS / 4);
         assertThat(sessions.isOver(1, EPOCH)).isFalse();
@@ -76,7 +84,7 @@ class BrokerSessionsTest {
     @Test
     void registrationsAfterTheElectionHaveAFullSession() {
         long heardAtNs = clock.nanoTime();
-        clock.advanceMs(10_000);
+        clock.advanceMs(2 * SESSION_MS);
         sessions.begin(List.of(registration(1, EPOCH - 1)), OptionalLong.of(heardAtNs));
         assertThat(endsAfterMs(1)).isEqualTo(SESSION_MS);
         assertThat(endsAfterMs(2)).isEqualTo(SESSION_MS);

@@ -85,7 +85,7 @@ class FenceCheckTest {
     @Test
     void aTakeoverStopsAnOwnerThatWritesFaster() {
         Owner first = cluster.open();
-        cluster.bucket.network = (op, key) -> Fate.after(op.equals("create") ? 10 : 400, 10);
+        cluster.bucket.network = (op, key) -> Fate.after(10, op.equals("create") ? 10 : 400);
         Owner second = cluster.start();
         int written = 0;
         // As a broker without a lease does, it writes for as long as its checks succeed.
