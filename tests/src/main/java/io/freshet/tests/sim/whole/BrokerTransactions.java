@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim.whole;
 
+import java.util.stream.Stream;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.freshet.broker.coordinator.CoordinatorParts;
 import io.freshet.broker.coordinator.LeaseGate;
@@ -159,19 +160,19 @@ final class BrokerTransactions implements AutoCloseable {
     /** Without the lease, only a coordinator on the S3 WAL may respond, and only if it had not been replaced. */
     private void audit(long readAtNanos) {
         LeaseLedger leases = cluster.quorum().ledger.leases();
-        List<Partition> shards = member.storage() instanceof RealStorage storage
-                ? storage.partitions().stream()
-                        .filter(partition -> partition.id().topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME))
-                        .toList()
-                : List.of();
-        leases.acknowledges(
-                member.id(),
-                member.brokerEpoch(),
-                "its transaction coordinator",
-                shards.stream().allMatch(RealPartition::isOnS3Wal));
+        leases.acknowledges(member.id(), member.brokerEpoch(), "its transaction coordinator", coordinatesOnS3Wal(member));
         if (!member.membership().lease().isHeld()) {
-            shards.forEach(shard -> leases.readsWithoutLease(shard.id(), shard.leaderEpoch(), readAtNanos, 0));
+            shards(member).forEach(shard -> leases.readsWithoutLease(shard.id(), shard.leaderEpoch(), readAtNanos, 0));
         }
+    }
+
+    static boolean coordinatesOnS3Wal(Member member) {
+        return shards(member).allMatch(RealPartition::isOnS3Wal);
+    }
+
+    private static Stream<Partition> shards(Member member) {
+        return ((RealStorage) member.storage())
+                .partitions().stream().filter(partition -> partition.id().topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME));
     }
 
     TransactionVerifier verifier() {
