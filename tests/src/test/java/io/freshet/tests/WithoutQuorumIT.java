@@ -3,6 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import io.freshet.broker.server.BrokerServer;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -71,7 +72,8 @@ class WithoutQuorumIT {
             long endNs = System.nanoTime() + OUTAGE.toNanos();
             for (int id : SURVIVORS) {
                 await().atMost(TIMEOUT)
-                        .until(() -> get(cluster.server(id), "/metrics").contains("freshet_membership_lease_extended 1"));
+                        .until(() ->
+                                get(cluster.server(id), "/metrics").contains("freshet_membership_lease_extended 1"));
             }
             int before = rounds;
             while (System.nanoTime() - endNs < 0 || rounds < before + 4) {
@@ -126,7 +128,8 @@ class WithoutQuorumIT {
         readInto(consumed, consumer);
         assertThat(consumed).containsExactlyInAnyOrderElementsOf(committed);
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-        PARTITIONS.forEach(partition -> offsets.put(partition, new OffsetAndMetadata(consumer.position(partition), "round " + rounds)));
+        PARTITIONS.forEach(partition ->
+                offsets.put(partition, new OffsetAndMetadata(consumer.position(partition), "round " + rounds)));
         consumer.commitSync(offsets);
     }
 
@@ -147,7 +150,9 @@ class WithoutQuorumIT {
     }
 
     private static List<Long> epochs(BrokerServer server) {
-        return SURVIVORS.stream().map(id -> server.image().cluster().broker(id).epoch()).toList();
+        return SURVIVORS.stream()
+                .map(id -> server.image().cluster().broker(id).epoch())
+                .toList();
     }
 
     private static KafkaProducer<String, String> producer(BrokersInOneProcess cluster, Map<String, Object> own) {
@@ -169,7 +174,8 @@ class WithoutQuorumIT {
     }
 
     private String get(BrokerServer server, String path) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(server.httpUrl().orElseThrow() + path)).build();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(server.httpUrl().orElseThrow() + path))
+                .build();
         return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.fetch;
 
-import io.freshet.broker.partition.PartitionQueries;
-import io.freshet.broker.partition.LedPartitions;
 import static io.freshet.broker.fake.ScriptedPartitions.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +9,8 @@ import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.fake.ScriptedPartition;
 import io.freshet.broker.fake.ScriptedPartitions;
+import io.freshet.broker.partition.LedPartitions;
+import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.broker.traffic.TopicTraffic.Totals;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -117,8 +117,10 @@ class FetchHandlerTest {
                 FetchHandler.DEFAULT_MAX_BYTES,
                 new SimpleMeterRegistry(),
                 Rights.ALL);
-        FakeRequest within = new FakeRequest(fetch(partition, from(partition, 0, 1 << 20)).build(NEWEST));
-        FakeRequest beyond = new FakeRequest(fetch(partition, from(partition, 3, 1 << 20)).build(NEWEST));
+        FakeRequest within =
+                new FakeRequest(fetch(partition, from(partition, 0, 1 << 20)).build(NEWEST));
+        FakeRequest beyond =
+                new FakeRequest(fetch(partition, from(partition, 3, 1 << 20)).build(NEWEST));
 
         extended.handle(within);
         extended.handle(beyond);

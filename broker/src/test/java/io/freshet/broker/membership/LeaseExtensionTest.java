@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.membership;
 
-import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.TopicIdPartition;
-import io.freshet.broker.coordinator.LeaseGate;
-import io.freshet.broker.fake.MemoryPartitionLogs;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.coordinator.LeaseGate;
 import io.freshet.broker.fake.ManualScheduler;
+import io.freshet.broker.fake.MemoryPartitionLogs;
 import io.freshet.common.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -126,7 +126,8 @@ class LeaseExtensionTest {
 
             pass(5_000);
             CompletableFuture<Boolean> groups = LeaseGate.awaitLease(leased, scheduler, offsets.topic());
-            CompletableFuture<Boolean> transactions = LeaseGate.awaitLease(leased, scheduler, Topic.TRANSACTION_STATE_TOPIC_NAME);
+            CompletableFuture<Boolean> transactions =
+                    LeaseGate.awaitLease(leased, scheduler, Topic.TRANSACTION_STATE_TOPIC_NAME);
             assertThat(leased.log(offsets.topicPartition())).isEmpty();
             assertThat(transactions).isNotDone();
 

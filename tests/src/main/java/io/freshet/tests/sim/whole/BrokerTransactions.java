@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim.whole;
 
-import java.util.stream.Stream;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.freshet.broker.coordinator.CoordinatorParts;
 import io.freshet.broker.coordinator.LeaseGate;
@@ -32,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -160,7 +160,8 @@ final class BrokerTransactions implements AutoCloseable {
     /** Without the lease, only a coordinator on the S3 WAL may respond, and only if it had not been replaced. */
     private void audit(long readAtNanos) {
         LeaseLedger leases = cluster.quorum().ledger.leases();
-        leases.acknowledges(member.id(), member.brokerEpoch(), "its transaction coordinator", coordinatesOnS3Wal(member));
+        leases.acknowledges(
+                member.id(), member.brokerEpoch(), "its transaction coordinator", coordinatesOnS3Wal(member));
         if (!member.membership().lease().isHeld()) {
             shards(member).forEach(shard -> leases.readsWithoutLease(shard.id(), shard.leaderEpoch(), readAtNanos, 0));
         }
@@ -172,7 +173,8 @@ final class BrokerTransactions implements AutoCloseable {
 
     private static Stream<Partition> shards(Member member) {
         return ((RealStorage) member.storage())
-                .partitions().stream().filter(partition -> partition.id().topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME));
+                .partitions().stream()
+                        .filter(partition -> partition.id().topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME));
     }
 
     TransactionVerifier verifier() {

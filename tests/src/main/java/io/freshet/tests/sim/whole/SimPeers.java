@@ -41,7 +41,11 @@ record SimPeers(WholeCluster cluster, Member sender, SimRandom random) implement
             cluster.quorum()
                     .ledger
                     .leases()
-                    .acknowledges(sender.id(), sender.brokerEpoch(), "a transaction, by sending its marker,", BrokerTransactions.coordinatesOnS3Wal(sender));
+                    .acknowledges(
+                            sender.id(),
+                            sender.brokerEpoch(),
+                            "a transaction, by sending its marker,",
+                            BrokerTransactions.coordinatesOnS3Wal(sender));
         }
         boolean isLate = isMarker && random.chance(cluster.storage().swarm.now(LATE_MARKERS));
         Consumer<NodeRun> deliver = receiver -> {
