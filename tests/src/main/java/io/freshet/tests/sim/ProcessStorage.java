@@ -179,7 +179,7 @@ public final class ProcessStorage {
 
     /** As {@link S3Wal#checkFence}; false without an S3 WAL. */
     public CompletableFuture<Boolean> checkFence(long unfencedAtNs, long unfencedAtWallMs) {
-        S3Wal slots = s3Wal;
+        S3Wal slots = slotWals.get(S3_LANE);
         return slots == null
                 ? CompletableFuture.completedFuture(false)
                 : slots.checkFence(unfencedAtNs, unfencedAtWallMs);
