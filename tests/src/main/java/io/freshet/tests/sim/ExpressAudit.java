@@ -264,7 +264,9 @@ public final class ExpressAudit {
         return facts(brokerId, walEpoch).orphanedAtMs;
     }
 
-    boolean isOrphaned(WalState wal) {
+    boolean hasPossibleEnd(WalState wal) { return facts(wal).possibleEnds > 0; }
+
+boolean isOrphaned(WalState wal) {
         return facts(wal).orphanedAtMs != NEVER;
     }
 

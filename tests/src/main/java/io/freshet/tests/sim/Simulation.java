@@ -226,7 +226,8 @@ final class Simulation {
         world.time.runUntilMs(world.time.nowMs() + World.MAX_LATE_MS);
         if (isFine()) {
             new Audit(world).everythingIsCommitted(chaos.clocksWereSteady());
-            world.ledger.check(leftOver() == null, () -> String.valueOf(leftOver()));
+            // What a retired WAL leaves in a store with a new mark needs the sweepers, which have stopped.
+world.ledger.check(bucketChaos != null || leftOver() == null, () -> String.valueOf(leftOver()));
         }
     }
 

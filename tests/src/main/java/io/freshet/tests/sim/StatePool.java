@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** Tables of the metadata for the runs of one thread, one after the other: opening new ones costs more than a run. */
 public final class StatePool implements AutoCloseable {
     /** After so many uses a table is made anew: what was deleted from it slows it down. */
-    private static final int MAX_USES = 100;
+    private static final int MAX_USES = 20;
 
     private static final class Pooled {
         private final ManifestStore store;

@@ -33,7 +33,7 @@ final class Tidying implements AutoCloseable {
                             place.brokerId()),
                     ports.wals()::wals));
         }
-        this.compaction = world.compacts ? compaction(world, storage, place) : null;
+        this.compaction = world.compacts && world.buckets() == null ? compaction(world, storage, place) : null;
     }
 
     private static CompactionService compaction(World world, ProcessStorage storage, ProcessStorage.Place place) {

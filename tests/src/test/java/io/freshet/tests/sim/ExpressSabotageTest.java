@@ -69,7 +69,7 @@ class ExpressSabotageTest {
                         == ofFence;
     }
 
-    /** Every store reports success as soon as one of them has the object. */
+    /** Every store reports success as soon as one of them has the object. A fence is sent to only one. */
     private static Sabotage firstStoreDecides(boolean ofFences) {
         return new Sabotage() {
             @Override
@@ -80,12 +80,11 @@ class ExpressSabotageTest {
                         return null;
                     }
                     String key = (String) arguments[0];
-                    CompletableFuture<PutOutcome> any = first.computeIfAbsent(key, unseen -> new CompletableFuture<>());
+                    if (ofFences && first.containsKey(key)) { return first.get(key); }
+CompletableFuture<PutOutcome> any = first.computeIfAbsent(key, unseen -> new CompletableFuture<>());
                     CompletableFuture<PutOutcome> own = store.putIfAbsent(key, body(arguments));
                     own.thenAccept(outcome -> {
-                        if (outcome == PutOutcome.CREATED) {
-                            any.complete(outcome);
-                        }
+                        if (ofFences || outcome == PutOutcome.CREATED) { any.complete(outcome); }
                     });
                     return own.applyToEither(any, outcome -> outcome);
                 });
@@ -93,11 +92,11 @@ class ExpressSabotageTest {
         };
     }
 
-    private void requireFound(String what, String violation, int firstSeed, Sabotage sabotage) {
+    private void requireFound(String what, String violation, Sabotage sabotage) {
         String found = null;
         try (StatePool states = new StatePool(directory)) {
-            int seed = firstSeed;
-            for (; found == null && seed < firstSeed + MAX_SEEDS; seed++) {
+            int seed = 1;
+            for (; found == null && seed <= MAX_SEEDS; seed++) {
                 found = Simulation.runOnBuckets(seed, sabotage, states, null).violation();
             }
             System.out.println("Sabotage found at seed " + (seed - 1) + ": " + what + ": " + found);
@@ -107,17 +106,17 @@ class ExpressSabotageTest {
 
     @Test
     void findsThatOneCopyAcknowledges() {
-        requireFound("one copy acknowledges", "Invariant 2", 1, firstStoreDecides(false));
+        requireFound("one copy acknowledges", "Invariant 2", firstStoreDecides(false));
     }
 
     @Test
     void findsThatOneFenceEnds() {
-        requireFound("one fence ends", "Invariant 3", 1, firstStoreDecides(true));
+        requireFound("one fence ends", "Invariant 3", firstStoreDecides(true));
     }
 
     @Test
     void findsThatOnlySlotsSeenTwiceCount() {
-        requireFound("only slots seen twice count", "Invariant 3", 1, new Sabotage() {
+        requireFound("only slots seen twice count", "Invariant 3", new Sabotage() {
             @Override
             public WalStores walStores(WalStores real, World world, SimProcess process) {
                 WalBuckets buckets = Objects.requireNonNull(world.buckets());
@@ -147,7 +146,7 @@ class ExpressSabotageTest {
 
     @Test
     void findsThatNoCopyIsMade() {
-        requireFound("no copy", "Invariant 5", 1, new Sabotage() {
+        requireFound("no copy", "Invariant 5", new Sabotage() {
             @Override
             public WalStores walStores(WalStores real, World world, SimProcess process) {
                 ObjectStore main = lying(
@@ -162,7 +161,7 @@ class ExpressSabotageTest {
 
     @Test
     void findsThatMarksAreIgnored() {
-        requireFound("marks are ignored", "Invariant [35]|is gone|was acknowledged", 1, new Sabotage() {
+        requireFound("marks are ignored", "Invariant [35]|is gone|was acknowledged", new Sabotage() {
             @Override
             public boolean checksMarks() {
                 return false;
@@ -172,7 +171,7 @@ class ExpressSabotageTest {
 
     @Test
     void findsThatTwoFencesDoNotWaitForTheLease() {
-        requireFound("no wait for the lease", "Invariant 3", 1, new Sabotage() {
+        requireFound("no wait for the lease", "Invariant 3", new Sabotage() {
             @Override
             public WalStores walStores(WalStores real, World world, SimProcess process) {
                 return new WalStores(real.main(), real.opener(), real.clusterId(), 0);
