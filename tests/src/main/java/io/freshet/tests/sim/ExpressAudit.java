@@ -264,9 +264,11 @@ public final class ExpressAudit {
         return facts(brokerId, walEpoch).orphanedAtMs;
     }
 
-    boolean hasPossibleEnd(WalState wal) { return facts(wal).possibleEnds > 0; }
+    boolean hasPossibleEnd(WalState wal) {
+        return facts(wal).possibleEnds > 0;
+    }
 
-boolean isOrphaned(WalState wal) {
+    boolean isOrphaned(WalState wal) {
         return facts(wal).orphanedAtMs != NEVER;
     }
 

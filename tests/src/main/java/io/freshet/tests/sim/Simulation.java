@@ -227,7 +227,7 @@ final class Simulation {
         if (isFine()) {
             new Audit(world).everythingIsCommitted(chaos.clocksWereSteady());
             // What a retired WAL leaves in a store with a new mark needs the sweepers, which have stopped.
-world.ledger.check(bucketChaos != null || leftOver() == null, () -> String.valueOf(leftOver()));
+            world.ledger.check(bucketChaos != null || leftOver() == null, () -> String.valueOf(leftOver()));
         }
     }
 

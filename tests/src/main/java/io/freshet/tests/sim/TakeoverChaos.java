@@ -143,13 +143,25 @@ final class TakeoverChaos {
         store(zone + 1).cut(owner.process(), SimBucket.Link.REFUSED, 4_000);
         others(broker).forEach(other -> store(zone + 2).cut(other, SimBucket.Link.REFUSED, 4_000));
         chaos.declareDead(broker);
-        whenFenced(broker.id(), world.time.nowMs() + buckets.leaseMs, () -> later(random.between(20, 300), () -> { stores.empty(store(zone)); store(zone).restore(owner.process()); })); }
+        whenFenced(
+                broker.id(),
+                world.time.nowMs() + buckets.leaseMs,
+                () -> later(random.between(20, 300), () -> {
+                    stores.empty(store(zone));
+                    store(zone).restore(owner.process());
+                }));
+    }
 
- private void whenFenced(int brokerId, long untilMs, Runnable then) {
- if (world.cluster().manifests().wals(brokerId).stream().anyMatch(wal -> wal.isExpress() && !wal.isFreed() && buckets.audit().hasPossibleEnd(wal))) {
- world.counts.add("fenced store is emptied after a false alarm");
- then.run();
- } else if (world.time.nowMs() < untilMs) { later(30, () -> whenFenced(brokerId, untilMs, then)); } }
+    private void whenFenced(int brokerId, long untilMs, Runnable then) {
+        if (world.cluster().manifests().wals(brokerId).stream()
+                .anyMatch(wal ->
+                        wal.isExpress() && !wal.isFreed() && buckets.audit().hasPossibleEnd(wal))) {
+            world.counts.add("fenced store is emptied after a false alarm");
+            then.run();
+        } else if (world.time.nowMs() < untilMs) {
+            later(30, () -> whenFenced(brokerId, untilMs, then));
+        }
+    }
 
     /** The puts of a paused owner arrive at each store at another time. */
     private void pauseOwner(SimBroker broker, Incarnation owner) {

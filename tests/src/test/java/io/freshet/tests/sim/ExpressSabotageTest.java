@@ -80,11 +80,15 @@ class ExpressSabotageTest {
                         return null;
                     }
                     String key = (String) arguments[0];
-                    if (ofFences && first.containsKey(key)) { return first.get(key); }
-CompletableFuture<PutOutcome> any = first.computeIfAbsent(key, unseen -> new CompletableFuture<>());
+                    if (ofFences && first.containsKey(key)) {
+                        return first.get(key);
+                    }
+                    CompletableFuture<PutOutcome> any = first.computeIfAbsent(key, unseen -> new CompletableFuture<>());
                     CompletableFuture<PutOutcome> own = store.putIfAbsent(key, body(arguments));
                     own.thenAccept(outcome -> {
-                        if (ofFences || outcome == PutOutcome.CREATED) { any.complete(outcome); }
+                        if (ofFences || outcome == PutOutcome.CREATED) {
+                            any.complete(outcome);
+                        }
                     });
                     return own.applyToEither(any, outcome -> outcome);
                 });

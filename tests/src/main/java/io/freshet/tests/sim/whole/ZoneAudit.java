@@ -65,11 +65,13 @@ final class ZoneAudit {
     /** Follows the partitions of one registration, and returns the check of the messages that it sends. */
     SimCalls.Tap watch(Partitions partitions) {
         List<Recovered> recovered = new ArrayList<>();
+        List<Partition> opened = new ArrayList<>();
         partitions.addLeadershipListener(new PartitionLogs.LeadershipListener() {
             @Override
             public void onOpened(PartitionLog log) {
                 Partition partition = (Partition) log;
                 recovered.add(new Recovered(partition.stream().committedEndOffset(), log.logEndOffset()));
+                opened.add(partition);
                 follow(partition);
             }
 
@@ -78,9 +80,24 @@ final class ZoneAudit {
         });
         return (subject, message) -> {
             if (subject == Subject.RELAY ? isStrict : forbidsRecordsInReplies) {
-                requireNoRecords(subject, message, subject == Subject.RELAY ? List.of() : recovered);
+                requireNoRecords(
+                        subject, message, subject == Subject.RELAY ? List.of() : withUploaded(recovered, opened));
             }
         };
+    }
+
+    /** Appends that an upload acknowledges during an outage of the WAL's stores are in no slot, until the tail learns of the commit. */
+    private List<Recovered> withUploaded(List<Recovered> recovered, List<Partition> opened) {
+        if (world.buckets() == null) {
+            return recovered;
+        }
+        List<Recovered> all = new ArrayList<>(recovered);
+        for (Partition partition : opened) {
+            cluster.manifests().stream(partition.stream().streamId())
+                    .ifPresent(state ->
+                            all.add(new Recovered(partition.stream().committedEndOffset(), state.endOffset())));
+        }
+        return all;
     }
 
     private void follow(Partition partition) {
