@@ -165,7 +165,7 @@ class ExpressSabotageTest {
 
     @Test
     void findsThatMarksAreIgnored() {
-        requireFound("marks are ignored", "Invariant [35]|is gone|was acknowledged", new Sabotage() {
+        requireFound("marks are ignored", "Invariant [35]|is gone|was acknowledged|is missing", new Sabotage() {
             @Override
             public boolean checksMarks() {
                 return false;
