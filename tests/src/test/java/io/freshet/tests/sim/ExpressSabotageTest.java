@@ -9,6 +9,7 @@ import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
 import io.freshet.objectstore.driver.Body;
+import io.freshet.tests.Slow;
 import io.freshet.wal.s3.WalStores;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -174,6 +175,7 @@ class ExpressSabotageTest {
     }
 
     @Test
+    @Slow.Simulation
     void findsThatTwoFencesDoNotWaitForTheLease() {
         requireFound("no wait for the lease", "Invariant 3", new Sabotage() {
             @Override
