@@ -115,12 +115,15 @@ class ClusterHealthIT {
                 FaultProxy proxy = FaultProxy.start(s3.port())) {
             String proxied = useThrough(s3, proxy);
             String direct = s3.uri(BUCKET);
-            Map<String, String> settings = settings(
-                    Map.of("storage.isolation.timeout.ms", "2000", "wal.lanes", "express", "wal.lane", "express"));
+            Map<String, String> settings = settings(Map.of("storage.isolation.timeout.ms", "2000"));
             try (BrokersInOneProcess cluster =
                     new BrokersInOneProcess(folder.resolve("cluster"), 3, settings, Map.of(), LocalZones.NONE, node -> {
                         String faulty = node.id() == 3 ? proxied : direct;
                         return Map.of(
+                                "wal.lanes",
+                                "express",
+                                "wal.lane",
+                                "express",
                                 "wal.express.uris",
                                 direct + "&prefix=a," + faulty + "&prefix=b," + faulty + "&prefix=c");
                     })) {
