@@ -40,9 +40,9 @@ record CompactionWiring(ServerConfig config, Runtime runtime) {
         for (String uri : config.wal().uris().all()) {
             opened.add(
                     "WAL store sweeper",
-                    new WalSweeper(
+                    WalSweeper.ofWalStore(
                             sweep.in(stores.open(uri)),
-                            brokerId -> metadata.manifests().wals(brokerId)));
+                            brokerId -> metadata.manifests().wals(brokerId), stores.clusterId()));
         }
         if (!kafka.getBoolean(FreshetKeys.STORAGE_COMPACTION_ENABLE)) {
             return;

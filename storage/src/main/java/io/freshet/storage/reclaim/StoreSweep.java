@@ -62,6 +62,11 @@ final class StoreSweep implements AutoCloseable {
     interface Garbage {
         CompletableFuture<Set<String>> among(List<String> keys);
 
+        /** Asked before each slice, which is skipped if the store does not belong to this cluster. */
+        default CompletableFuture<Boolean> isOwnStore() {
+            return CompletableFuture.completedFuture(true);
+        }
+
         /** One that knows at once. */
         static Garbage of(Predicate<String> isGarbage) {
             return keys -> CompletableFuture.completedFuture(
@@ -102,6 +107,11 @@ final class StoreSweep implements AutoCloseable {
         if (parts.clock().nanoTime() - notBeforeNanos < 0) {
             return CompletableFuture.completedFuture(null);
         }
+        return garbage.isOwnStore()
+                .thenCompose(isOwn -> isOwn ? sweepOwnSlice() : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<Void> sweepOwnSlice() {
         if (!isLoaded) {
             return ages.load().thenCompose(this::loaded);
         }
@@ -116,7 +126,7 @@ final class StoreSweep implements AutoCloseable {
         savedNanos = parts.clock().nanoTime();
         saved.forEach((key, age) -> seenBefore.put(
                 key, new Suspect(age.modifiedAtMs(), savedNanos - Math.min(age.ageMs(), parts.graceMs()) * 1_000_000)));
-        return sweepSlice();
+        return sweepOwnSlice();
     }
 
     /** After a pass: now and then while there are suspects, and once when there are none any more. */

@@ -3,9 +3,13 @@ package io.freshet.storage.reclaim;
 
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalState;
+import io.freshet.wal.s3.StoreMarks;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * Finds slots and fences of S3 WALs that nobody needs: those of a WAL that the quorum does not know, because it was retired or
@@ -19,11 +23,33 @@ public final class WalSweeper implements AutoCloseable {
 
     /** @param wals the WALs of a broker id that are not retired, in the local copy of the metadata */
     public WalSweeper(SweepParts parts, IntFunction<List<WalState>> wals) {
+        this(parts, wals, () -> CompletableFuture.completedFuture(true));
+    }
+
+    /** Sweeps a WAL store only while it has a mark of this cluster, because a wrong URI can name the store of another one. */
+    public static WalSweeper ofWalStore(SweepParts parts, IntFunction<List<WalState>> wals, String clusterId) {
+        return new WalSweeper(parts, wals, () -> StoreMarks.read(parts.objectStore())
+                .thenApply(mark -> mark.isPresent() && StoreMarks.belongsTo(mark.get(), clusterId)));
+    }
+
+    private WalSweeper(
+            SweepParts parts, IntFunction<List<WalState>> wals, Supplier<CompletableFuture<Boolean>> isOwnStore) {
         this.wals = wals;
+        StoreSweep.Garbage garbage = new StoreSweep.Garbage() {
+            @Override
+            public CompletableFuture<Set<String>> among(List<String> keys) {
+                return StoreSweep.Garbage.of(WalSweeper.this::isGarbage).among(keys);
+            }
+
+            @Override
+            public CompletableFuture<Boolean> isOwnStore() {
+                return isOwnStore.get();
+            }
+        };
         this.sweep = new StoreSweep(
                 parts,
                 ObjectKeys.WAL_PREFIX,
-                StoreSweep.Garbage.of(this::isGarbage),
+                garbage,
                 parts.meters().counter("freshet.storage.orphan.slots.deleted"));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Randomness;
 import io.freshet.common.stream.ObjectCommit;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
@@ -15,6 +16,7 @@ import io.freshet.storage.compact.CompactionService;
 import io.freshet.storage.fake.MemoryStreamMetadata;
 import io.freshet.storage.fake.StorageFixture;
 import io.freshet.storage.fake.TestOwner;
+import io.freshet.wal.s3.StoreMarks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -270,6 +272,24 @@ class ReclaimTest {
                 .doesNotContain(ObjectKeys.slotKey(7, 3, 2), ObjectKeys.slotKey(7, 3, 3))
                 .contains(ObjectKeys.slotKey(7, 4, 0));
         sweeper.close();
+    }
+
+    @Test
+    void sweepsAWalStoreOnlyWhileItHasAMarkOfThisCluster() {
+        String slot = ObjectKeys.slotKey(8, 1, 0);
+        fixture.store.put(slot, List.of(ByteBuffer.allocate(1)));
+        SweepParts parts = SweepParts.of(fixture.config, fixture.parts());
+        try (WalSweeper sweeper = WalSweeper.ofWalStore(parts, broker -> List.of(), "ours")) {
+            fixture.sim.advance(70_000);
+            assertThat(fixture.store.keys()).as("without a mark").containsExactly(slot);
+            fixture.sim.await(StoreMarks.claim(fixture.store, "theirs", Randomness.secure()));
+            fixture.sim.advance(70_000);
+            assertThat(fixture.store.keys()).containsExactlyInAnyOrder(slot, ObjectKeys.WAL_STORE_MARK);
+            fixture.sim.await(fixture.store.delete(List.of(ObjectKeys.WAL_STORE_MARK)));
+            fixture.sim.await(StoreMarks.claim(fixture.store, "ours", Randomness.secure()));
+            fixture.sim.advance(70_000);
+            assertThat(fixture.store.keys()).containsExactly(ObjectKeys.WAL_STORE_MARK);
+        }
     }
 
     @Test
