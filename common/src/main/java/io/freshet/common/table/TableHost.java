@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Scheduler;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  *
  * @param warehouse URI of the object store that tables lie in, below {@code tables/}
  * @param storage URI of the cluster's own object store, whose objects tables must not access
+ * @param walStores the URIs of its WAL stores, to which the same applies
  * @param scratch a local directory for caches, which may not exist yet. No other process uses it, and deleting it is always safe
  * @param writerSlots the maximum number of threads that convert records to rows at the same time
  * @param writerCpuPercent the share of a busy machine's CPU for writers whose tables are behind
@@ -31,6 +33,7 @@ import java.util.function.Supplier;
 public record TableHost(
         String warehouse,
         String storage,
+        List<String> walStores,
         Path scratch,
         int writerSlots,
         int writerCpuPercent,

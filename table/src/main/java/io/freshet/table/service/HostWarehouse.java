@@ -30,6 +30,7 @@ record HostWarehouse(Warehouse warehouse, ObjectStore store, Map<String, String>
                     ClientFiles.STORAGE_LOCATION,
                     ObjectStores.address(host.storage()).location());
         }
+        clientDefaults.putAll(ClientFiles.walStoreProperties(host.walStores()));
         // The tables of an external REST catalog may be in other buckets, where the store's key does not apply.
         if (host.external().filter(outer -> outer.kind() != Kind.jdbc).isEmpty()) {
             clientDefaults.putAll(RestCatalog.encryptionDefaults(address));

@@ -166,6 +166,7 @@ final class ProcessWriter implements TableWriter {
                     BackgroundJvm.systemProperties(),
                     host.warehouse(),
                     host.storage(),
+                    host.walStores(),
                     (isIsolated ? host.scratch().resolve("isolated") : host.scratch()).toString(),
                     host.writerSlots(),
                     host.writerCpuPercent(),

@@ -30,6 +30,7 @@ public final class WriterCalls {
                 Map<String, String> systemProperties,
                 String warehouse,
                 String storage,
+                List<String> walStores,
                 String scratch,
                 int writerSlots,
                 int writerCpuPercent,

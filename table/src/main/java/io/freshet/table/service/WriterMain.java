@@ -27,6 +27,7 @@ import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -70,6 +71,7 @@ public final class WriterMain implements WriterCalls.OfWriter {
             Map<String, String> systemProperties,
             String warehouse,
             String storage,
+            List<String> walStores,
             String scratch,
             int writerSlots,
             int writerCpuPercent,
@@ -79,6 +81,7 @@ public final class WriterMain implements WriterCalls.OfWriter {
         TableHost host = new TableHost(
                 warehouse,
                 storage,
+                walStores,
                 Path.of(scratch),
                 writerSlots,
                 writerCpuPercent,

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.iceberg.aws.s3.S3FileIO;
 import org.apache.iceberg.io.FileInfo;
 import org.apache.iceberg.io.InputFile;
@@ -34,6 +35,9 @@ public final class ClientFiles implements SupportsPrefixOperations, SupportsStor
 
     /** The property with the location of the cluster's own store, if tables are in another one. */
     public static final String STORAGE_LOCATION = "freshet.storage.location";
+
+    /** Begins the names of the properties with the locations of the cluster's WAL stores. */
+    private static final String WAL_LOCATION = STORAGE_LOCATION + ".wal.";
 
     /** Begins the names of properties that hold if the catalog says nothing of them. */
     public static final String USUAL = "freshet.usual.";
@@ -69,7 +73,17 @@ public final class ClientFiles implements SupportsPrefixOperations, SupportsStor
                 .or(() -> Optional.ofNullable(properties.get(STORE_URI))
                         .filter(uri -> !uri.isEmpty())
                         .map(uri -> ObjectStores.address(uri).location()));
-        return ReservedPaths.of(storage.stream().toList());
+        Stream<String> walStores = properties.keySet().stream()
+                .filter(name -> name.startsWith(WAL_LOCATION))
+                .map(properties::get);
+        return ReservedPaths.of(Stream.concat(storage.stream(), walStores).toList());
+    }
+
+    /** The properties that reserve the directories of these WAL stores, which the broker's credentials can access too. */
+    public static Map<String, String> walStoreProperties(List<String> uris) {
+        Map<String, String> locations = new HashMap<>();
+        uris.forEach(uri -> locations.put(WAL_LOCATION + locations.size(), ObjectStores.address(uri).location()));
+        return locations;
     }
 
     @Override

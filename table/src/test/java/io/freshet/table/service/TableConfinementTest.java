@@ -303,6 +303,22 @@ class TableConfinementTest {
     }
 
     @Test
+    void theSlotsAndMarksOfWalStoresAreReserved() {
+        try (ClientFiles client = new ClientFiles()) {
+            client.initialize(Map.of(ClientFiles.STORE_URI, catalog.address));
+            client.initialize(ClientFiles.walStoreProperties(
+                    List.of(catalog.address + "/tables/fast", catalog.address + "/zone-b")));
+            for (String key : List.of("tables/fast/wal/store-mark", "zone-b/wal/1/2/3", "wal/1/2/3")) {
+                String location = catalog.address + "/" + key;
+                assertThatThrownBy(() -> client.newInputFile(location)).hasMessageContaining("reserved");
+                assertThatThrownBy(() -> client.deleteFile(location)).hasMessageContaining("reserved");
+            }
+            assertThatThrownBy(() -> client.deletePrefix(catalog.address + "/tables/fast"))
+                    .hasMessageContaining("reserved");
+        }
+    }
+
+    @Test
     void aSeparateWarehouseHasNoReservedDirectories() {
         ReservedPaths reserved = ClientFiles.reserved(
                 Map.of(ClientFiles.STORE_URI, catalog.address, ClientFiles.STORAGE_LOCATION, "s3://bucket"));

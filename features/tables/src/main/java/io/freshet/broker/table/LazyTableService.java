@@ -141,6 +141,7 @@ final class LazyTableService implements AutoCloseable {
         return new TableHost(
                 warehouse.isEmpty() ? config.storageUri() : warehouse,
                 config.storageUri(),
+                config.wal().uris().all(),
                 config.dataDirectory().resolve("table-cache").toAbsolutePath(),
                 writerSlots(config),
                 config.kafka().getInt(FreshetKeys.TABLE_WRITER_CPU_PERCENT),
