@@ -83,9 +83,7 @@ public final class S3Wal implements WriteAheadLog {
                 config.flight().minHedgeDelayMs());
         SlotLane.Parts parts = new SlotLane.Parts(config, registry, format, slots, services, trimmer);
         this.lane = new SlotLane(parts, entries, pendingBytes, opened.proof());
-        this.watch = WalEpochs.isExpress(config.brokerEpoch())
-                ? new StoreWatch(parts, stores, opened.placement(), lane)
-                : null;
+        this.watch = isInMainStore ? null : new StoreWatch(parts, stores, opened.placement(), lane);
         this.fenceCheck = new FenceCheck(
                 new WalKey(config.brokerId(), config.brokerEpoch()),
                 lane,
@@ -95,6 +93,8 @@ public final class S3Wal implements WriteAheadLog {
                 services.clock());
         if (watch != null) {
             watch.start();
+        }
+        if (watch != null && isExpress()) {
             metrics.gauge(
                     "stores.available", "Stores that receive copies of slots", watch, StoreWatch::availableStores);
         }
@@ -214,27 +214,28 @@ public final class S3Wal implements WriteAheadLog {
 
     @Override
     public boolean isExpress() {
-        return watch != null;
+        return WalEpochs.isExpress(config.brokerEpoch());
     }
 
     /** Uploads are urgent when many slots would slow down a takeover, or when slots have lost their spare copy. */
     @Override
     public long maxUploadAgeMs() {
         long slots = endLsn() - startLsn();
-        boolean isDegraded = watch != null && watch.availableStores() < WalPlacement.EXPRESS_STORES;
+        boolean isDegraded = watch != null && watch.isDegraded();
         boolean isUrgent = (isDegraded && slots > 0) || (!isInMainStore && slots >= SLOTS_BEFORE_UPLOAD);
         return isUrgent ? URGENT_UPLOAD_AGE_MS : Long.MAX_VALUE;
     }
 
     /**
      * Completes with true if no other process had fenced this WAL when this method was called, and with false if that cannot be
-     * proved, which it never can for an express WAL. A fence that is found becomes the {@link #failure()}.
+     * proved, which it never can for an express WAL or in a store that has lost its contents. A fence that is found becomes the
+     * {@link #failure()}.
      *
      * @param unfencedAtNs the latest time at which the quorum confirmed the broker's session, on the monotonic clock
      * @param unfencedAtWallMs the same time on the wall clock
      */
     public CompletableFuture<Boolean> checkFence(long unfencedAtNs, long unfencedAtWallMs) {
-        return watch != null
+        return isExpress() || (watch != null && watch.isDegraded())
                 ? CompletableFuture.completedFuture(false)
                 : CompletableFuture.completedFuture(new FenceWatch.Proof(unfencedAtNs, unfencedAtWallMs))
                         .thenComposeAsync(fenceCheck::run, tasks)
@@ -243,7 +244,7 @@ public final class S3Wal implements WriteAheadLog {
 
     /** The three stores of an express WAL; empty for other WALs. */
     public List<StoreStatus> stores() {
-        return watch == null ? List.of() : watch.statuses();
+        return watch != null && isExpress() ? watch.statuses() : List.of();
     }
 
     /** The registration that writes this WAL, and the lane: see {@link WalEpochs}. */
@@ -307,11 +308,11 @@ public final class S3Wal implements WriteAheadLog {
     }
 
     /**
-     * An owner that will acknowledge nothing more needs no fence. It writes the end of an express WAL itself, so that a WAL whose
+     * An owner that will acknowledge nothing more needs no fence. It writes the end of a WAL in other stores itself, so that a WAL whose
      * records were all uploaded can be sealed without its stores. If this fails, the WAL is taken over like that of a failed broker.
      */
     private CompletableFuture<Void> noteEnd() {
-        if (watch == null) {
+        if (isInMainStore || !(isExpress() || agreesWithTakeover())) {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> noted = new CompletableFuture<>();
@@ -322,6 +323,12 @@ public final class S3Wal implements WriteAheadLog {
                     noted.complete(null);
                 });
         return noted;
+    }
+
+    /** The takeover of an S3 WAL counts abandoned slots too, unless the end shows that nothing is left to read. */
+    private boolean agreesWithTakeover() {
+        FreshetException failure = lane.failure();
+        return failure == null || (failure.kind() != ErrorKind.FENCED && endLsn() == startLsn());
     }
 
     /** {@inheritDoc} Must not be called on the lane's executor. */

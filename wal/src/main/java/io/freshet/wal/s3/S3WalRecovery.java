@@ -101,7 +101,7 @@ public final class S3WalRecovery {
                 .thenCompose(content -> source.verifyMark().thenCompose(verified -> seal(wal, content)));
     }
 
-    /** An end in the cluster's object store lets an operator give up a store that is gone. */
+    /** The store is not needed if the owner has uploaded everything and written the end, or an operator has given the store up. */
     private CompletableFuture<Void> sealInOwnStore(WalState wal) {
         return retries.verified(TRIES, () -> WalNotes.readEnd(stores.main(), wal.brokerId(), wal.brokerEpoch()))
                 .thenCompose(end -> end.isPresent() && end.getAsLong() <= wal.startSlot()

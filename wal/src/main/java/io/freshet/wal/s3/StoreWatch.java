@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the marks of an express WAL's stores once a second, to learn which stores are unavailable and which have lost their contents.
+ * Reads the marks of a WAL's own stores once a second, to learn which stores are unavailable and which have lost their contents.
  *
  * <p>Copies in a store that has lost its mark stop counting. The store is admitted again, under a new mark, when all slots that were
  * acknowledged with its help have been trimmed and both the quorum and the cluster's object store have the new mark. A store that was
@@ -39,6 +39,7 @@ final class StoreWatch {
     private boolean isNoting;
     private Scheduler.@Nullable Cancellable timer;
     private volatile List<StoreStatus> statuses = List.of();
+    private volatile boolean isAnyEmptied;
 
     private static final class Watched {
         private final int index;
@@ -172,6 +173,7 @@ final class StoreWatch {
 
     private void publish() {
         List<StoreStatus> before = statuses;
+        isAnyEmptied = watched.stream().anyMatch(store -> !store.target.isAdmitted());
         statuses = watched.stream()
                 .map(store ->
                         new StoreStatus(placement.stores().get(store.index).uri(), problem(store)))
@@ -206,8 +208,20 @@ final class StoreWatch {
         return (int) statuses.stream().filter(StoreStatus::isAvailable).count();
     }
 
-    /** Why no slot can be acknowledged, if too few stores are available. */
+    /** Whether acknowledged slots may have fewer copies than usual. */
+    boolean isDegraded() {
+        return watched.size() == 1 ? isAnyEmptied : availableStores() < watched.size();
+    }
+
+    /** Why no slot can be acknowledged, if too few stores are available. For a single store, only its puts show that it is down. */
     Optional<FreshetException> outage() {
+        if (watched.size() == 1) {
+            StoreStatus store = statuses.get(0);
+            return isAnyEmptied && !store.isAvailable()
+                    ? Optional.of(new FreshetException(
+                            ErrorKind.UNAVAILABLE, "The WAL store " + store.uri() + " is unavailable: " + store.problem()))
+                    : Optional.empty();
+        }
         List<String> problems = statuses.stream()
                 .filter(status -> !status.isAvailable())
                 .map(status -> status.uri() + " (" + status.problem() + ")")

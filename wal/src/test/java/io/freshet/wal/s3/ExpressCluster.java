@@ -41,7 +41,7 @@ final class ExpressCluster {
         long epoch = quorum.register();
         S3WalConfig config = new S3WalConfig(
                 BROKER,
-                WalEpochs.express(epoch),
+                uris.size() == 1 ? epoch : WalEpochs.express(epoch),
                 S3WalConfig.Batching.FAST,
                 S3WalConfig.Flight.FAST,
                 S3WalConfig.DEFAULT_CAPACITY_BYTES,

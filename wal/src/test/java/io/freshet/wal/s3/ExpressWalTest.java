@@ -125,6 +125,36 @@ class ExpressWalTest {
     }
 
     @Test
+    void anS3WalStopsWhenItsOwnStoreIsEmptiedAndCanBeTakenOverAfterTheTrim() {
+        S3Wal wal = runtime.await(cluster.start(URIS.subList(0, 1)));
+        write(wal);
+        cluster.empty(0);
+        runtime.advance(1_100);
+        SimEntry entry = append(wal);
+        runtime.advance(5_000);
+        assertThat(entry.lsn).isNotDone();
+        assertThat(wal.checkFence(0, 0)).isCompletedWithValue(false);
+        assertThat(wal.outage().orElseThrow()).hasMessageContainingAll("sim://a", "has lost its contents");
+        assertThat(wal.maxUploadAgeMs()).isEqualTo(1_000);
+        runtime.await(wal.trim(wal.endLsn()));
+        runtime.advance(2_000);
+        assertThat(entry.isDurable()).isTrue();
+        assertThat(wal.outage()).isEmpty();
+        runtime.await(cluster.takeOver(URIS));
+        assertThat(cluster.wal().sealedEndSlot()).isEqualTo(2);
+    }
+
+    @Test
+    void anS3WalThatWasTrimmedAndClosedIsSealedWithoutItsOwnStore() {
+        S3Wal wal = runtime.await(cluster.start(URIS.subList(0, 1)));
+        write(wal);
+        runtime.await(wal.trim(wal.endLsn()));
+        runtime.await(wal.shutdown());
+        runtime.await(cluster.takeOver(List.of()));
+        assertThat(cluster.wal().sealedEndSlot()).isEqualTo(1);
+    }
+
+    @Test
     void rejectsTheSameStoreTwice() {
         assertThatThrownBy(() -> runtime.await(cluster.start(List.of("sim://a", "sim://b", "sim://a"))))
                 .hasMessageContaining("it is the same store as sim://a");
