@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
  * @param express the three stores of the express WAL; empty if none is configured
  */
 public record WalUris(List<String> s3, List<String> express) {
+    private static final Pattern RELATIVE_DIRECTORY = Pattern.compile("(?i)file:(//)?(?!/)");
+
     /** @throws FreshetException INVALID if a URI is malformed, or the stores are not separate */
     static WalUris of(KafkaSettings kafka, String storageUri) {
         String s3 = kafka.getString(WalKeys.WAL_S3_URI).strip();
@@ -46,6 +49,10 @@ public record WalUris(List<String> s3, List<String> express) {
             if (store.endpoint().map(URI::getRawUserInfo).isPresent()) {
                 throw invalid(key + " has an endpoint with credentials, which are not allowed in the URI. Use"
                         + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile or a role.");
+            }
+            if (RELATIVE_DIRECTORY.matcher(uri).lookingAt()) {
+                throw invalid(key + " lists the relative directory " + uri + ", which other brokers and the storage"
+                        + " tools would not find. Use an absolute path, such as " + store.location());
             }
             if (!names.add(store.name())) {
                 throw invalid(key + " lists " + store.name() + " more than once. Use three different stores.");

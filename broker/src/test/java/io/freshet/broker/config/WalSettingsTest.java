@@ -62,6 +62,7 @@ class WalSettingsTest {
                 "wal.express.uris|s3://a,s3://b,s3://a?region=eu-west-1|s3://a more than once",
                 "wal.express.uris|s3://a,s3://b,s3://main/|overlaps the cluster's object store",
                 "wal.express.uris|s3://a,s3://b,s3://c?regoin=x|Invalid wal.express.uris",
+                "wal.express.uris|file:///a,file:/b,file://c|relative directory file://c,",
                 "wal.s3.uri|s3://main?prefix=wal/x|overlaps the cluster's object store",
                 "wal.s3.uri|s3://key:hunter2@a|credentials are not allowed",
                 "wal.s3.uri|s3://a?secretKey=hunter2|credentials are not allowed",
