@@ -42,7 +42,8 @@ record CompactionWiring(ServerConfig config, Runtime runtime) {
                     "WAL store sweeper",
                     WalSweeper.ofWalStore(
                             sweep.in(stores.open(uri)),
-                            brokerId -> metadata.manifests().wals(brokerId), stores.clusterId()));
+                            brokerId -> metadata.manifests().wals(brokerId),
+                            stores.clusterId()));
         }
         if (!kafka.getBoolean(FreshetKeys.STORAGE_COMPACTION_ENABLE)) {
             return;

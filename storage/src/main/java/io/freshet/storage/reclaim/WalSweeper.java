@@ -28,8 +28,11 @@ public final class WalSweeper implements AutoCloseable {
 
     /** Sweeps a WAL store only while it has a mark of this cluster, because a wrong URI can name the store of another one. */
     public static WalSweeper ofWalStore(SweepParts parts, IntFunction<List<WalState>> wals, String clusterId) {
-        return new WalSweeper(parts, wals, () -> StoreMarks.read(parts.objectStore())
-                .thenApply(mark -> mark.isPresent() && StoreMarks.belongsTo(mark.get(), clusterId)));
+        return new WalSweeper(
+                parts,
+                wals,
+                () -> StoreMarks.read(parts.objectStore())
+                        .thenApply(mark -> mark.isPresent() && StoreMarks.belongsTo(mark.get(), clusterId)));
     }
 
     private WalSweeper(
@@ -47,10 +50,7 @@ public final class WalSweeper implements AutoCloseable {
             }
         };
         this.sweep = new StoreSweep(
-                parts,
-                ObjectKeys.WAL_PREFIX,
-                garbage,
-                parts.meters().counter("freshet.storage.orphan.slots.deleted"));
+                parts, ObjectKeys.WAL_PREFIX, garbage, parts.meters().counter("freshet.storage.orphan.slots.deleted"));
     }
 
     private boolean isGarbage(String key) {

@@ -279,17 +279,17 @@ class ReclaimTest {
         String slot = ObjectKeys.slotKey(8, 1, 0);
         fixture.store.put(slot, List.of(ByteBuffer.allocate(1)));
         SweepParts parts = SweepParts.of(fixture.config, fixture.parts());
-        try (WalSweeper sweeper = WalSweeper.ofWalStore(parts, broker -> List.of(), "ours")) {
-            fixture.sim.advance(70_000);
-            assertThat(fixture.store.keys()).as("without a mark").containsExactly(slot);
-            fixture.sim.await(StoreMarks.claim(fixture.store, "theirs", Randomness.secure()));
-            fixture.sim.advance(70_000);
-            assertThat(fixture.store.keys()).containsExactlyInAnyOrder(slot, ObjectKeys.WAL_STORE_MARK);
-            fixture.sim.await(fixture.store.delete(List.of(ObjectKeys.WAL_STORE_MARK)));
-            fixture.sim.await(StoreMarks.claim(fixture.store, "ours", Randomness.secure()));
-            fixture.sim.advance(70_000);
-            assertThat(fixture.store.keys()).containsExactly(ObjectKeys.WAL_STORE_MARK);
-        }
+        WalSweeper sweeper = WalSweeper.ofWalStore(parts, broker -> List.of(), "ours");
+        fixture.sim.advance(70_000);
+        assertThat(fixture.store.keys()).as("without a mark").containsExactly(slot);
+        fixture.sim.await(StoreMarks.claim(fixture.store, "theirs", Randomness.secure()));
+        fixture.sim.advance(70_000);
+        assertThat(fixture.store.keys()).containsExactlyInAnyOrder(slot, ObjectKeys.WAL_STORE_MARK);
+        fixture.sim.await(fixture.store.delete(List.of(ObjectKeys.WAL_STORE_MARK)));
+        fixture.sim.await(StoreMarks.claim(fixture.store, "ours", Randomness.secure()));
+        fixture.sim.advance(70_000);
+        assertThat(fixture.store.keys()).containsExactly(ObjectKeys.WAL_STORE_MARK);
+        sweeper.close();
     }
 
     @Test

@@ -82,7 +82,8 @@ public final class ClientFiles implements SupportsPrefixOperations, SupportsStor
     /** The properties that reserve the directories of these WAL stores, which the broker's credentials can access too. */
     public static Map<String, String> walStoreProperties(List<String> uris) {
         Map<String, String> locations = new HashMap<>();
-        uris.forEach(uri -> locations.put(WAL_LOCATION + locations.size(), ObjectStores.address(uri).location()));
+        uris.forEach(uri -> locations.put(
+                WAL_LOCATION + locations.size(), ObjectStores.address(uri).location()));
         return locations;
     }
 

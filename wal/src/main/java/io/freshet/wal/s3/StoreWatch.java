@@ -219,7 +219,8 @@ final class StoreWatch {
             StoreStatus store = statuses.get(0);
             return isAnyEmptied && !store.isAvailable()
                     ? Optional.of(new FreshetException(
-                            ErrorKind.UNAVAILABLE, "The WAL store " + store.uri() + " is unavailable: " + store.problem()))
+                            ErrorKind.UNAVAILABLE,
+                            "The WAL store " + store.uri() + " is unavailable: " + store.problem()))
                     : Optional.empty();
         }
         List<String> problems = statuses.stream()
