@@ -58,6 +58,7 @@ public record FeatureContext(
      * The partitions that this broker leads.
      *
      * @param mayServe whether this broker may serve all of its partitions, under its lease or the extension of it
+     * @param holdsLease whether the lease itself is held
      * @param configs the current configuration of a topic, by name
      * @param groups coordinates the groups whose offsets these partitions hold; it authorizes nothing
      * @param retentionGuards where a feature holds back retention of records that it still needs
@@ -68,6 +69,7 @@ public record FeatureContext(
     public record Topics(
             Partitions partitions,
             BooleanSupplier mayServe,
+            BooleanSupplier holdsLease,
             Function<String, LogConfig> configs,
             TrafficByTopic traffic,
             GroupLags lags,

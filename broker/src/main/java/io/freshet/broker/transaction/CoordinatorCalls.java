@@ -63,6 +63,10 @@ public record CoordinatorCalls(
 
     private CompletableFuture<Map<TopicPartition, Errors>> askHere(
             Producer producer, Set<TopicPartition> partitions, TransactionSupportedOperation support) {
+        // The caller may be served under an extended lease that does not cover the coordinator.
+        if (local.isSuspended(producer.transactionalId())) {
+            return CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception());
+        }
         ProducerIdAndEpoch present = new ProducerIdAndEpoch(producer.producerId(), producer.epoch());
         return support.supportsEpochBump
                 ? local.addPartitions(producer.transactionalId(), present, partitions, TransactionVersion.TV_2)

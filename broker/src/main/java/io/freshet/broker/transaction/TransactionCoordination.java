@@ -249,6 +249,14 @@ public final class TransactionCoordination implements AutoCloseable {
                 (shard, committed) -> shard.verify(id, producer.producerId, producer.epoch, partitions, committed));
     }
 
+    /** Whether this broker has the state of the id, but may not serve it, because another broker may have taken its place. */
+    boolean isSuspended(String id) {
+        return parts.partitions()
+                .ownedLog(partition(partitionFor(id)))
+                .filter(log -> !parts.partitions().mayServe(log))
+                .isPresent();
+    }
+
     /** Ends the producer's transaction. Completes with what the producer is to use from now on, once the outcome is durable. */
     public CompletableFuture<ProducerIdAndEpoch> end(
             String id, ProducerIdAndEpoch producer, TransactionResult result, TransactionVersion clientVersion) {

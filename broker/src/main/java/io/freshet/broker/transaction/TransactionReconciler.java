@@ -86,11 +86,15 @@ public final class TransactionReconciler
 
     private record Candidate(Partition partition, OpenTransaction transaction) {}
 
-    public void start() {
+    /**
+     * A sweep asks only about transactions that are older than a broker session. A coordinator whose session was revoked can still hold
+     * its lease, but not for long enough to be asked about a transaction that began at its successor.
+     */
+    public void start(long sessionTimeoutMs) {
         markers.partitions().addLeadershipListener(this);
         coordinators.metadata().addListener(this);
         synchronized (this) {
-            sweeps = scheduler.scheduleRepeatedly(SWEEP_INTERVAL_MS, this::sweep);
+            sweeps = scheduler.scheduleRepeatedly(Math.max(SWEEP_INTERVAL_MS, sessionTimeoutMs), this::sweep);
         }
     }
 

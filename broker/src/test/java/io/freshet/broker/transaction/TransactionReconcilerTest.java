@@ -15,6 +15,7 @@ import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionContext;
 import io.freshet.broker.partition.PartitionFixture;
 import io.freshet.broker.partition.PartitionLogs;
+import io.freshet.broker.partition.TransactionVerifier;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -54,6 +55,7 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
 import org.apache.kafka.common.utils.internals.ProducerIdAndEpoch;
 import org.apache.kafka.server.common.TransactionVersion;
+import org.apache.kafka.server.transaction.AddPartitionsToTxnManager.TransactionSupportedOperation;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
@@ -89,17 +91,7 @@ class TransactionReconcilerTest {
             new MarkerWriter(logs, coordinator.groups.coordinator(), new KafkaTime(fixture.clock));
     private final WriteMarkersHandler markers = new WriteMarkersHandler(writer);
     private Function<AbstractRequest, AbstractResponse> queries = coordinator::call;
-    private final TransactionReconciler reconciler = new TransactionReconciler(
-            () -> List.of(this.partition),
-            new StatusQueries(
-                    LEADER,
-                    "PLAINTEXT",
-                    coordinator.cluster,
-                    transactions,
-                    (to, query) -> CompletableFuture.completedFuture(queries.apply(query.build()))),
-            writer,
-            scheduler,
-            meters);
+    private final TransactionReconciler reconciler = newReconciler();
     private TopicIdPartition id;
     private ScriptedStream stream = new ScriptedStream(0);
     private Partition partition;
@@ -125,7 +117,7 @@ class TransactionReconcilerTest {
             return sent.answer();
         };
         open(stream);
-        reconciler.start();
+        reconciler.start(2_500);
         producer = await().ignoreExceptions()
                 .until(
                         () -> transactions
@@ -139,6 +131,20 @@ class TransactionReconcilerTest {
     void close() {
         reconciler.close();
         coordinator.close();
+    }
+
+    private TransactionReconciler newReconciler() {
+        return new TransactionReconciler(
+                () -> List.of(this.partition),
+                new StatusQueries(
+                        LEADER,
+                        "PLAINTEXT",
+                        coordinator.cluster,
+                        transactions,
+                        (to, query) -> CompletableFuture.completedFuture(queries.apply(query.build()))),
+                writer,
+                scheduler,
+                meters);
     }
 
     private void open(ScriptedStream next) {
@@ -364,6 +370,40 @@ class TransactionReconcilerTest {
             return reconciled("abort") == 1;
         });
         assertThat(aborted()).containsExactly(0L);
+    }
+
+    @Test
+    void aSweepAsksOnlyAboutTransactionsThatAreOlderThanASession() {
+        reconciler.close();
+        List<AbstractRequest> asked = new ArrayList<>();
+        queries = query -> {
+            asked.add(query);
+            return coordinator.call(query);
+        };
+        try (TransactionReconciler patient = newReconciler()) {
+            patient.start(30_000);
+            begin(LEGACY);
+
+            run(30_000);
+            assertThat(asked).isEmpty();
+            run(30_000);
+            assertThat(asked).hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DEFAULT_ERROR", "ADD_PARTITION"})
+    void aCoordinatorThatMayNotBeServedVerifiesNothingForItsOwnBroker(TransactionSupportedOperation support) {
+        add(support.supportsEpochBump ? TransactionVersion.TV_2 : LEGACY);
+        var calls = new CoordinatorCalls(
+                ControlFixture.NODE_ID, "PLAINTEXT", coordinator.cluster, transactions, coordinator.peers);
+        var writing = new TransactionVerifier.Producer("tx", producer.producerId, producer.epoch);
+
+        Runnable renew = coordinator.partitions.expireLease();
+        assertThat(calls.verify(writing, Set.of(PARTITION), support).join())
+                .containsEntry(PARTITION, Errors.COORDINATOR_NOT_AVAILABLE);
+        renew.run();
+        assertThat(calls.verify(writing, Set.of(PARTITION), support).join()).containsEntry(PARTITION, Errors.NONE);
     }
 
     @Test

@@ -25,6 +25,9 @@ final class MemberCommands {
     /** The first version that knows of controlled shutdown. */
     private static final short CHANGE_VERSION = 1;
 
+    /** At most this share of the brokers have a revoked session at a time. */
+    private static final int REVOKED_DIVISOR = 3;
+
     private MemberCommands() {}
 
     /** The registration that the heartbeat is of; FENCED if it is not the newest. */
@@ -94,6 +97,7 @@ final class MemberCommands {
                 || known.inControlledShutdown()
                 || FreshetVersion.of(state.image()) < FreshetVersion.REVOCATION
                 || state.links().size() > 0
+                || !mayRevokeAnother(state)
                 || FailoverPlanner.without(state, brokerId).plan().isEmpty()) {
             return Decision.of(List.of(), false);
         }
@@ -102,6 +106,17 @@ final class MemberCommands {
                         fencing(known),
                         new MemberRecord(presentMember(state, known).revoked()).versioned()),
                 true);
+    }
+
+    /** A fault on the controller's side, such as a restart of its proxy, makes all brokers look dead at once. */
+    private static boolean mayRevokeAnother(Speculation state) {
+        long revoked = state.manifests().members().members().stream()
+                .filter(MemberState::isRevoked)
+                .count();
+        long unfenced = state.image().cluster().brokers().values().stream()
+                .filter(broker -> !broker.fenced())
+                .count();
+        return revoked < Math.max(1, (revoked + unfenced) / REVOKED_DIVISOR);
     }
 
     private static ApiMessageAndVersion fencing(BrokerRegistration known) {

@@ -197,6 +197,25 @@ class RevocationsTest implements Clock {
     }
 
     @Test
+    void aFaultAtTheControllerRevokesAtMostAThirdOfTheBrokers() {
+        startWithVictim("s3");
+        for (int id = VICTIM + 1; running.size() < 6; id++) {
+            join(id, "s3");
+            createTopic("topic-" + id, "s3", id);
+        }
+
+        listener = CompletableFuture.completedFuture(Result.REFUSED);
+        running.forEach((id, heartbeat) -> controller.upkeep().onDisconnect(id, heartbeat.brokerEpoch()));
+        settle();
+        pass(SESSION_MS);
+
+        assertThat(revoked.count()).isEqualTo(2);
+        assertThat(state.image().cluster().brokers().values())
+                .filteredOn(broker -> !broker.fenced())
+                .hasSize(4);
+    }
+
+    @Test
     void aListenerThatWasNeverReachedProvesNothingAndIsProbedRarely() {
         listener = CompletableFuture.completedFuture(Result.REFUSED);
         startWithVictim("s3");
@@ -338,11 +357,15 @@ class RevocationsTest implements Clock {
     }
 
     private void createTopic(String name, String lane) {
+        createTopic(name, lane, VICTIM);
+    }
+
+    private void createTopic(String name, String lane, int leader) {
         CreateTopicsRequestData.CreatableTopic topic = new CreateTopicsRequestData.CreatableTopic()
                 .setName(name)
                 .setNumPartitions(-1)
                 .setReplicationFactor((short) -1);
-        topic.assignments().add(new CreateTopicsRequestData.CreatableReplicaAssignment().setBrokerIds(List.of(VICTIM)));
+        topic.assignments().add(new CreateTopicsRequestData.CreatableReplicaAssignment().setBrokerIds(List.of(leader)));
         topic.configs()
                 .add(new CreateTopicsRequestData.CreatableTopicConfig()
                         .setName("wal.lane")
@@ -350,7 +373,7 @@ class RevocationsTest implements Clock {
         CreateTopicsRequestData request = new CreateTopicsRequestData();
         request.topics().add(topic);
         commit(controller.createTopics(request, Set.of()));
-        assertThat(leader(name)).isEqualTo(VICTIM);
+        assertThat(leader(name)).isEqualTo(leader);
     }
 
     private int leader(String topic) {

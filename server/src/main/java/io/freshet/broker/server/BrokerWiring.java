@@ -316,6 +316,7 @@ final class BrokerWiring {
                 new FeatureContext.Topics(
                         partitions,
                         new AllPartitionsServed(registration.membership.lease(), partitions::open, runtime.clock()),
+                        registration.membership.lease()::isHeld,
                         kafka::configOf,
                         kafka.traffic(),
                         lags,

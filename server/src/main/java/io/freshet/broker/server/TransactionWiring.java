@@ -19,6 +19,7 @@ import io.freshet.broker.transaction.TransactionReconciler;
 import io.freshet.metadata.ProducerIdSpaces;
 import io.freshet.metadata.log.PeerRequests;
 import io.micrometer.core.instrument.MeterRegistry;
+import org.apache.kafka.raft.KRaftConfigs;
 
 /** Makes the coordinator of transactions, and connects it with the groups' and with other brokers. */
 final class TransactionWiring {
@@ -29,6 +30,7 @@ final class TransactionWiring {
     private final ProducerIds producerIds;
     private final MeterRegistry meters;
     private final String listener;
+    private final long sessionTimeoutMs;
     private final PeerRequests peers;
     private final TransactionCoordination coordination;
 
@@ -36,6 +38,7 @@ final class TransactionWiring {
             ServerConfig config, Runtime runtime, CoordinatorParts parts, long brokerEpoch, OpenedParts opened) {
         this.parts = parts;
         this.meters = runtime.meters();
+        this.sessionTimeoutMs = config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
         this.producerIds = new ProducerIds(
                 () -> parts.metadata().controller().allocateProducerIds(parts.nodeId(), brokerEpoch),
                 () -> ProducerIdSpaces.currentStart(parts.metadata().image()));
@@ -65,7 +68,7 @@ final class TransactionWiring {
         opened.add(
                         "transaction reconciler",
                         new TransactionReconciler(partitions::open, queries, writer, parts.scheduler(), meters))
-                .start();
+                .start(sessionTimeoutMs);
         return new TransactionParts(coordination, producerIds, writer);
     }
 }

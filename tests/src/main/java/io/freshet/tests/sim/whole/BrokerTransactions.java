@@ -23,6 +23,7 @@ import io.freshet.common.buffer.SharedBytes;
 import io.freshet.metadata.QuorumNode;
 import io.freshet.tests.sim.quorum.LeaseLedger;
 import io.freshet.tests.sim.quorum.Member;
+import io.freshet.tests.sim.quorum.QuorumWorld;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Proxy;
 import java.util.HashSet;
@@ -129,7 +130,7 @@ final class BrokerTransactions implements AutoCloseable {
                 member.run().process(),
                 new SimpleMeterRegistry());
         if (cluster.storage().sabotage.reconcilesTransactions()) {
-            reconciler.start();
+            reconciler.start(QuorumWorld.SESSION_MS);
         }
     }
 

@@ -54,6 +54,7 @@ final class ZoneFetches {
                         .filter(key::matches)
                         .map(zones.sabotage()::owned),
                 () -> member.mayServe() || (!member.isOver() && served.getAsBoolean()),
+                member::mayServe,
                 process,
                 process,
                 process.pool()));

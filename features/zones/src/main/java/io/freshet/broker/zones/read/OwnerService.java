@@ -35,12 +35,14 @@ public final class OwnerService implements AutoCloseable {
      *
      * @param logs the partition, if it is open on this broker with that topic ID and leader epoch
      * @param mayServe whether this broker may serve all of its partitions
+     * @param holdsLease whether it does so under its lease, and not under the extension of it
      */
     public record Parts(
             long brokerEpoch,
             BrokerCalls calls,
             Function<PartitionKey, Optional<OwnedLog>> logs,
             BooleanSupplier mayServe,
+            BooleanSupplier holdsLease,
             Clock clock,
             Scheduler scheduler,
             Executor executor) {}
@@ -60,8 +62,7 @@ public final class OwnerService implements AutoCloseable {
                 .thenApply(response -> {
                     // Checked last, so that the response contains only what was true under the lease.
                     if (!parts.mayServe().getAsBoolean()) {
-                        throw new FreshetException(
-                                ErrorKind.UNAVAILABLE, "The leader has lost contact with the controller; retry");
+                        throw noLease();
                     }
                     return response;
                 });
@@ -83,9 +84,25 @@ public final class OwnerService implements AutoCloseable {
     }
 
     private CompletableFuture<ByteBuffer> locate(LocateRequest request) {
-        CompletableFuture<ByteBuffer> response =
-                session(request.readerId(), request.session()).locate(request).thenApply(LocateResponse::encode);
+        CompletableFuture<ByteBuffer> response = session(request.readerId(), request.session())
+                .locate(request)
+                .thenApply(located -> {
+                    // The consumer may have read further from the next leader, and must not reset its position.
+                    if (isAhead(request.query(), located) && !parts.holdsLease().getAsBoolean()) {
+                        throw noLease();
+                    }
+                    return located.encode();
+                });
         return steps.within(LOCATE_TIMEOUT_MS, "The leader's read from the object store", response, late -> {});
+    }
+
+    private static boolean isAhead(LocateRequest.Query query, LocateResponse response) {
+        return response instanceof LocateResponse.Diverged
+                || (response instanceof LocateResponse.OutOfRange range && query.offset() >= range.logStartOffset());
+    }
+
+    private static FreshetException noLease() {
+        return new FreshetException(ErrorKind.UNAVAILABLE, "The leader has lost contact with the controller; retry");
     }
 
     private OwnerSession session(int readerId, SessionId id) {

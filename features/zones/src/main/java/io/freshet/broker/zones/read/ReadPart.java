@@ -55,6 +55,7 @@ public final class ReadPart implements ZonePart, FetchRouter {
                         .filter(key::matches)
                         .map(OwnedPartition::new),
                 broker.topics().mayServe(),
+                broker.topics().holdsLease(),
                 broker.services().clock(),
                 broker.services().scheduler(),
                 executor));

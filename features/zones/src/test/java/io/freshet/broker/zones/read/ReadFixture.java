@@ -83,6 +83,7 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
     final ZoneReader reader;
     boolean isStrict = true;
     boolean hasLease = true;
+    boolean isLeaseExtended;
     boolean isStoreDown;
     /** The share of calls that are lost, late or duplicated. */
     double callFaults;
@@ -183,6 +184,7 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
                 BROKER_EPOCH,
                 this,
                 key -> Optional.<OwnedLog>of(logs.get(key.id().partition())).filter(log -> !log.isFailed()),
+                () -> hasLease || isLeaseExtended,
                 () -> hasLease,
                 this,
                 this,

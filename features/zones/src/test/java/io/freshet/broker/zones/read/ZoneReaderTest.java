@@ -237,6 +237,25 @@ class ZoneReaderTest {
     }
 
     @Test
+    void anOwnerWithAnExtendedLeaseResetsOnlyConsumersBelowTheLogStart() {
+        log.append(4, 10);
+        zones.writeSlot();
+        log.logStartOffset = 2;
+        zones.hasLease = false;
+        zones.isLeaseExtended = true;
+
+        assertThat(offsets(fetch(2))).containsExactly(2L, 3L);
+        assertThat(errorOf(fetch(1))).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+        assertThat(errorOf(fetch(5))).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        FetchResponseData.PartitionData diverged = await(zones.send(ReadFixture.request(
+                500,
+                Map.of(
+                        log.key.id().topicPartition(),
+                        ReadFixture.at(3, 1000, Optional.of(ModelLog.LEADER_EPOCH - 1))))));
+        assertThat(errorOf(diverged)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
     void reportsDeletedRecordsAndDivergence() {
         log.append(4, 10);
         zones.writeSlot();
