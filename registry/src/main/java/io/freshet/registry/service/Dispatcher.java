@@ -180,8 +180,9 @@ final class Dispatcher implements RegistryService {
     public void close() {
         isClosed = true;
         pending.forEach(exchange -> exchange.fail(Errors.stopping()));
-        tables.shutdownNow();
         Stream.of(checks, conversions, reads, lookups).forEach(threads -> Threads.stop(threads, Duration.ofSeconds(2)));
+        // After the checks, which would otherwise wait with an open view for a task that was discarded.
+        tables.shutdownNow();
         writer.close();
         timer.close();
     }
