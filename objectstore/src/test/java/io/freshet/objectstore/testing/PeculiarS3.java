@@ -281,8 +281,10 @@ public final class PeculiarS3 implements AutoCloseable {
             return;
         }
         String[] range = exchange.getRequestHeaders().getFirst("Range").split("[=-]");
-        int from = Integer.parseInt(range[1]);
-        int to = Math.min(Integer.parseInt(range[2]) + 1, object.bytes.length);
+        int last = Integer.parseInt(range[2]);
+        boolean isSuffix = range[1].isEmpty();
+        int from = isSuffix ? Math.max(0, object.bytes.length - last) : Integer.parseInt(range[1]);
+        int to = isSuffix ? object.bytes.length : Math.min(last + 1, object.bytes.length);
         if (from >= to) {
             refuse(exchange, new Refusal(416, "InvalidRange", "The object ends before"));
             return;
