@@ -46,7 +46,8 @@ final class TopicLanes {
         String lane = configs.get(NAME);
         if (lane != null && !lanes.contains(lane)) {
             throw new InvalidConfigurationException("Unknown WAL lane '" + lane + "': " + NAME + " must be one of "
-                    + lanes + ", the lanes enabled on the brokers (" + WalKeys.WAL_LANES + ")");
+                    + lanes + ", the " + WalKeys.WAL_LANES
+                    + " of the active controller. Set the same lanes on all brokers and controllers");
         }
     }
 

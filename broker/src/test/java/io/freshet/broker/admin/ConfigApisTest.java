@@ -307,7 +307,8 @@ class ConfigApisTest {
                     .build((short) 1));
             assertThat(Errors.forCode(response.data().responses().get(0).errorCode()))
                     .isEqualTo(Errors.INVALID_CONFIG);
-            assertThat(response.data().responses().get(0).errorMessage()).contains("must be one of [s3]");
+            assertThat(response.data().responses().get(0).errorMessage())
+                    .contains("must be one of [s3]", "active controller");
             assertThat(s3Only.topicConfigs.lane("events")).isEqualTo("s3");
         }
     }

@@ -94,10 +94,20 @@ final class WalWiring {
             return; // the level of a new cluster may not have been replayed yet
         }
         if (settings.runs(WalKeys.EXPRESS)) {
-            FreshetVersion.require(image, FreshetVersion.WAL_STORES, "The lane express in " + WalKeys.WAL_LANES);
+            requireWalStores(image, "The lane express in " + WalKeys.WAL_LANES);
         }
         if (!settings.urisOf(WalKeys.S3).isEmpty()) {
-            FreshetVersion.require(image, FreshetVersion.WAL_STORES, WalKeys.WAL_S3_URI);
+            requireWalStores(image, WalKeys.WAL_S3_URI);
+        }
+    }
+
+    /** The level can be raised only in a running cluster. */
+    private static void requireWalStores(MetadataImage image, String setting) {
+        try {
+            FreshetVersion.require(image, FreshetVersion.WAL_STORES, setting);
+        } catch (FreshetException e) {
+            throw new FreshetException(
+                    e.kind(), e.getMessage() + ". Until then, start this broker without that setting", e);
         }
     }
 
