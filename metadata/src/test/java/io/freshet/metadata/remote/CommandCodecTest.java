@@ -86,6 +86,7 @@ class CommandCodecTest {
                         "62 trimWal",
                         "63 retireWal",
                         "64 importWal",
+                        "65 placeWal",
                         "70 swapCatalogEntries",
                         "71 swapLinkEntries",
                         "72 skipProducerIds",

@@ -8,6 +8,8 @@ import io.freshet.common.stream.RetiredObject;
 import io.freshet.common.stream.SegmentCommit;
 import io.freshet.common.stream.SegmentReplacement;
 import io.freshet.common.stream.SegmentReplacement.NewObject;
+import io.freshet.common.stream.WalPlacement;
+import io.freshet.common.stream.WalStore;
 import io.freshet.metadata.ClusterController.BrokerHeartbeat;
 import io.freshet.metadata.ClusterController.BrokerSpec;
 import io.freshet.metadata.ClusterController.ControllerSpec;
@@ -208,6 +210,17 @@ final class CommandSamples extends DrawnValues {
                 new Sample<>(
                         WalCommandTypes.TRIM_WAL, new WalCommandTypes.Trim(process(), random.nextLong()), Done.DONE),
                 new Sample<>(WalCommandTypes.RETIRE_WAL, process(), Done.DONE),
+                new Sample<>(
+                        WalCommandTypes.PLACE_WAL,
+                        new WalCommandTypes.Place(
+                                process(),
+                                new WalPlacement(
+                                        1 + random.nextInt(9),
+                                        List.of(
+                                                new WalStore("s3://a", text()),
+                                                new WalStore("s3://b", ""),
+                                                new WalStore("s3://c", text())))),
+                        Done.DONE),
                 new Sample<>(
                         CatalogCommandTypes.SWAP_CATALOG_ENTRIES,
                         list(() -> new CatalogCommandTypes.EntryChange(
