@@ -112,4 +112,9 @@ public interface StreamMetadata {
      * committed something for it: a node that leads no more does not know that it is behind.
      */
     CompletableFuture<Void> catchUp();
+
+    /** Completes when the metadata mirror contains the commands that have completed here, or is off or stalled. */
+    default CompletableFuture<Void> mirrored() {
+        return CompletableFuture.completedFuture(null);
+    }
 }

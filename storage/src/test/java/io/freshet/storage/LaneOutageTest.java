@@ -78,6 +78,19 @@ class LaneOutageTest {
     }
 
     @Test
+    void waitingAppendsAreAcknowledgedOnlyWhenTheirCommitIsInTheMirror() {
+        CompletableFuture<Void> mirror = fixture.metadata.delayMirror();
+        fixture.sim.advance(5_000);
+        assertThat(fixture.metadata.stream(1).orElseThrow().endOffset()).isEqualTo(owner.endOffset());
+        assertThat(owner.acknowledgedEnd()).isEqualTo(acknowledgedBefore);
+
+        mirror.complete(null);
+        fixture.sim.advance(100);
+
+        assertHasEverything();
+    }
+
+    @Test
     void rejectsAppendsUntilTheLaneHasCaughtUp() {
         fixture.sim.advance(2_000);
         fixture.wal(0).setOutage(false);

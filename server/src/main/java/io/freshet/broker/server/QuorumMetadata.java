@@ -80,6 +80,11 @@ public record QuorumMetadata(MetadataNode node) implements StreamMetadata {
     }
 
     @Override
+    public CompletableFuture<Void> mirrored() {
+        return node.mirrored();
+    }
+
+    @Override
     public boolean isObjectKnown(long objectId) {
         return node.manifests().isObjectKnown(objectId);
     }

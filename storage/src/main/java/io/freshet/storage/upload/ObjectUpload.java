@@ -175,11 +175,20 @@ final class ObjectUpload {
         List<SegmentRun> accepted = runs.stream()
                 .filter(run -> !refused.contains(run.tail().streamId()) || wasCommittedBefore(run))
                 .toList();
-        CompletableFuture<Void> durable =
-                WaitingAppends.acknowledge(accepted, parts.storage().scheduler());
-        return durable.isDone()
-                ? durable.thenRun(() -> committed(refused))
-                : durable.thenRunAsync(() -> committed(refused), parts.storage().executor());
+        if (!WaitingAppends.existIn(accepted)) {
+            committed(refused);
+            return CompletableFuture.completedFuture(null);
+        }
+        // No WAL has these appends, so a restored quorum finds them only through the commit.
+        return retries.untilDone(
+                        "wait for the metadata mirror",
+                        error -> false,
+                        parts.storage().metadata()::mirrored)
+                .thenComposeAsync(
+                        mirrored -> WaitingAppends.acknowledge(
+                                accepted, parts.storage().scheduler()),
+                        parts.storage().executor())
+                .thenRunAsync(() -> committed(refused), parts.storage().executor());
     }
 
     private boolean wasCommittedBefore(SegmentRun run) {

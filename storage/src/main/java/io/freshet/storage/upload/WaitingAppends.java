@@ -15,6 +15,10 @@ final class WaitingAppends {
 
     private WaitingAppends() {}
 
+    static boolean existIn(List<SegmentRun> runs) {
+        return runs.stream().anyMatch(WaitingAppends::isWaiting);
+    }
+
     /** Completes when every append of the committed {@code runs} has been acknowledged, or has failed with its WAL. */
     static CompletableFuture<Void> acknowledge(List<SegmentRun> runs, Scheduler scheduler) {
         CompletableFuture<Void> done = new CompletableFuture<>();

@@ -36,6 +36,8 @@ import java.util.stream.Collectors;
  * broker epochs are refused, objects without live segments are retired. Safe for use by many threads.
  */
 public final class MemoryStreamMetadata implements StreamMetadata, CompactionMetadata {
+    private volatile CompletableFuture<Void> mirror = CompletableFuture.completedFuture(null);
+
     /** Decides how a command travels: runs {@code command} now, later or never, and answers truly, late or not at all. */
     public interface Transport {
         <T> CompletableFuture<T> send(String name, Supplier<T> command);
@@ -378,6 +380,17 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
     @Override
     public CompletableFuture<Void> catchUp() {
         return forgetObjects(List.of());
+    }
+
+    /** Makes {@link #mirrored()} wait until the result is completed. */
+    public CompletableFuture<Void> delayMirror() {
+        mirror = new CompletableFuture<>();
+        return mirror;
+    }
+
+    @Override
+    public CompletableFuture<Void> mirrored() {
+        return mirror;
     }
 
     @Override
