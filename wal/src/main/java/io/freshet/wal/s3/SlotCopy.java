@@ -53,7 +53,8 @@ final class SlotCopy {
         if (!isNeeded() || isBusy() || isRetryScheduled) {
             return;
         }
-        if (target.isBacklogged() && context.targets().all().size() > 1) {
+        boolean isSkipped = target.isBacklogged() && context.targets().all().size() > 1;
+        if (isSkipped || (failures > 0 && !target.mayRetry(slot.sizeBytes()))) {
             retryAfter(1);
         } else {
             put();
@@ -91,9 +92,13 @@ final class SlotCopy {
         context.metrics().put();
         int admission = target.admission();
         long putAtNs = context.services().clock().nanoTime();
+        long retryBytes = failures > 0 ? slot.sizeBytes() : 0;
+        target.addRetry(retryBytes);
         RetryLoop.start(() -> target.store().putIfAbsent(slot.key(), slot.body()))
-                .whenComplete((outcome, error) ->
-                        context.tasks().execute(() -> answered(admission, putAtNs, outcome, error)));
+                .whenComplete((outcome, error) -> context.tasks().execute(() -> {
+                    target.addRetry(-retryBytes);
+                    answered(admission, putAtNs, outcome, error);
+                }));
     }
 
     private void answered(int admission, long putAtNs, @Nullable PutOutcome outcome, @Nullable Throwable error) {

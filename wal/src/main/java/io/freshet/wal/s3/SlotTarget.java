@@ -13,6 +13,9 @@ final class SlotTarget {
     private static final int MAX_BACKLOG_SLOTS = 16;
     private static final long MAX_BACKLOG_BYTES = 16L << 20;
 
+    /** PUTs that share too little bandwidth time out together, so fewer of them are retried at a time. */
+    private static final long MAX_RETRY_BYTES = 8L << 20;
+
     private final ObjectStore store;
     private final SlotDeletions deletions;
     private final PutLatency latency = new PutLatency();
@@ -20,6 +23,7 @@ final class SlotTarget {
     private boolean isAdmitted;
     private int backlogSlots;
     private long backlogBytes;
+    private long retryBytes;
     private @Nullable FreshetException putFailure;
 
     SlotTarget(ObjectStore store, SlotDeletions deletions) {
@@ -67,6 +71,15 @@ final class SlotTarget {
 
     boolean isBacklogged() {
         return backlogSlots >= MAX_BACKLOG_SLOTS || backlogBytes >= MAX_BACKLOG_BYTES;
+    }
+
+    /** Accounts for retried puts that are in flight. */
+    void addRetry(long bytes) {
+        retryBytes += bytes;
+    }
+
+    boolean mayRetry(long bytes) {
+        return retryBytes == 0 || retryBytes + bytes <= MAX_RETRY_BYTES;
     }
 
     /** @param failure null if the put succeeded */

@@ -70,6 +70,28 @@ class ExpressWalTest {
     }
 
     @Test
+    void largePutsThatTimeOutTogetherAreRetriedAFewAtATime() {
+        S3Wal wal = cluster.open();
+        SimBucket.Network congested =
+                (op, key) -> op.equals("create") ? new Fate(-1, 5_000, false, -1) : UP.next(op, key);
+        cluster.stores.forEach(store -> store.network = congested);
+        List<SimEntry> entries = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            entries.add(new SimEntry(1, 1, nextOffset++, "large", new byte[3 << 20]));
+        }
+        entries.forEach(wal::append);
+        runtime.advance(4_900);
+        int firstAttempts = cluster.stores.get(0).requests("create");
+
+        runtime.advance(3_000);
+        assertThat(cluster.stores.get(0).requests("create") - firstAttempts).isEqualTo(2);
+
+        cluster.stores.forEach(store -> store.network = UP);
+        runtime.advance(5_000);
+        assertThat(entries).allMatch(SimEntry::isDurable);
+    }
+
+    @Test
     void aTakeoverWithOneStoreFailsAndListsTheOthers() {
         write(cluster.open());
         assertThatThrownBy(() -> runtime.await(cluster.takeOver(URIS.subList(0, 1))))
