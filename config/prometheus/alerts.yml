@@ -71,7 +71,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "WAL lane {{ $labels.lane }} of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
-          description: Producers are throttled at 100%. Check the object store.
+          description: Producers are throttled at 85%. Check the object store.
       - alert: FreshetWalUnsealed
         expr: freshet_wal_s3_takeover_unsealed > 0
         for: 2m
