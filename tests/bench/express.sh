@@ -16,7 +16,7 @@ work=${WORK:-$root/tests/target/express}
 . "$root/bin/freshet-env.sh"
 freshet_home
 if [ ! -f "$root/tests/target/express.cp" ] || [ -z "${NO_BUILD:-}" ]; then
-  (cd "$root" && mvn -q -Dquick -DskipTests -pl tests -am compile dependency:build-classpath -Dmdep.outputFile="$root/tests/target/express.cp")
+  (cd "$root" && mvn -q -Dquick -DskipTests -pl tests -am test-compile dependency:build-classpath -Dmdep.outputFile="$root/tests/target/express.cp" -Dmdep.includeScope=test)
 fi
 rm -rf "$work"
 # The stores keep their objects in this JVM's direct memory. A small young generation keeps its pauses short.
