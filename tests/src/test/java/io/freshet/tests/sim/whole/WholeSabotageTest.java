@@ -154,7 +154,7 @@ class WholeSabotageTest {
 
     @Test
     void findsALeaseThatIsExtendedWithoutAFenceCheck() {
-        String violation = found("lease: extended without a fence check", 1, QuorumSabotage.NONE, new Sabotage() {
+        String violation = found("lease: extended without a fence check", 18, QuorumSabotage.NONE, new Sabotage() {
             @Override
             public LeaseExtension.Wal fenceChecks(LeaseExtension.Wal real) {
                 return (atNs, atWallMs) -> CompletableFuture.completedFuture(true);
@@ -165,7 +165,7 @@ class WholeSabotageTest {
 
     @Test
     void findsACoordinatorThatIgnoresItsLease() {
-        String violation = found("lease: a coordinator continues without it", 2, QuorumSabotage.NONE, new Sabotage() {
+        String violation = found("lease: a coordinator continues without it", 14, QuorumSabotage.NONE, new Sabotage() {
             @Override
             public boolean leasesCoordinators() {
                 return false;
@@ -176,7 +176,7 @@ class WholeSabotageTest {
 
     @Test
     void findsALateMarkerThatEndsTheNextTransaction() {
-        String violation = found("transactions: late markers are accepted", 2, QuorumSabotage.NONE, new Sabotage() {
+        String violation = found("transactions: late markers are accepted", 39, QuorumSabotage.NONE, new Sabotage() {
             @Override
             public boolean ordersMarkers() {
                 return false;
