@@ -37,8 +37,9 @@ run_kafka() { tests/oracle/run.sh; }
 run_seeds() { bin/freshet-sim --kind "${KIND:-all}" --minutes "$minutes"; }
 run_faults() { bin/freshet-check --brokers 5 --seconds $((minutes * 60)); }
 run_express() {
-  # Three brokers, four S3 servers and the clients fit on two cores with one JIT compiler and a lower load.
-  KAFKA_JVM_PERFORMANCE_OPTS=-XX:TieredStopAtLevel=1 bin/freshet-check --lane express --brokers 3 --rate 400 --seconds $((minutes * 60))
+  # Three brokers, four S3 servers and the clients fit on two cores with one JIT compiler, a lower load and fewer slots.
+  KAFKA_JVM_PERFORMANCE_OPTS=-XX:TieredStopAtLevel=1 bin/freshet-check --lane express --brokers 3 --rate 200 --seconds $((minutes * 60)) \
+    --override wal.express.puts.per.second=10
 }
 run_fuzz() {
   mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \

@@ -51,8 +51,8 @@ final class ExpressFaults {
                 Disruption.of("kill -9 node " + node, () -> cluster.kill(node), () -> cluster.start(node)));
     }
 
-    /** Waits, after the last fault, until all stores are in use again. Returns the problems. */
-    List<String> finish() {
+    /** Waits, after a fault, until all stores are in use again. Returns the problems. */
+    List<String> awaitAllStores() {
         return redundancy.await(READMISSION_TIMEOUT).stream()
                 .map(missing -> READMISSION_TIMEOUT.toSeconds() + " s after the last fault, " + missing)
                 .toList();

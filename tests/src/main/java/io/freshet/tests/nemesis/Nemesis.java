@@ -32,6 +32,8 @@ public final class Nemesis {
     /** A probe that a fault hits may have been sent before it. */
     private static final long BEFORE_NANOS = Duration.ofMillis(300).toNanos();
 
+    private static final Duration SETTLING = Duration.ofSeconds(15);
+
     private final Cluster cluster;
     private final FaultProxy store;
     private final Availability availability;
@@ -88,13 +90,18 @@ public final class Nemesis {
             }
         }
         if (problems.isEmpty()) {
-            express.ifPresent(faults -> problems.addAll(faults.finish()));
+            express.ifPresent(faults -> problems.addAll(faults.awaitAllStores()));
         }
         report.print(availability.outagesSince(beganNanos));
         return problems;
     }
 
     private void round() throws IOException, InterruptedException {
+        if (express.isPresent() && !firstKinds.isEmpty()) {
+            // The first faults are measured alone: on brokers that have warmed up, and with all stores in use.
+            problems.addAll(express.get().awaitAllStores());
+            Disruption.rest(SETTLING);
+        }
         Disruption.rest(Duration.ofMillis(1000 + random.nextInt(3000)));
         List<Disruption> chosen = choose();
         long lengthMs = random.nextInt(4) == 0 ? 6000 + random.nextInt(8000) : 500 + random.nextInt(5500);

@@ -70,8 +70,13 @@ public final class WalStoreProcess implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(StoreProcess.LIGHT_JVM);
-        command.addAll(
-                List.of("-Xmx192m", "-cp", System.getProperty("java.class.path"), "io.freshet.tests.WalStoreServer"));
+        command.addAll(List.of(
+                "-Xmx192m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.freshet.tests.WalStoreServer"));
         command.addAll(List.of(directory.toString(), BUCKET, host, Integer.toString(port)));
         process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()))
