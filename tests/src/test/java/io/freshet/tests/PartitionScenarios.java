@@ -133,6 +133,7 @@ public final class PartitionScenarios implements AutoCloseable {
             long cutNanos = System.nanoTime();
             cut.run();
             long detectedMs = awaitFencedByOthers(victim, cutNanos);
+            awaitOtherLeaders(victim, topic);
             probe.mark();
             probe.acknowledgements().awaitAll(led);
             long takenOverNanos = System.nanoTime();
@@ -184,12 +185,30 @@ public final class PartitionScenarios implements AutoCloseable {
         return ClusterOnS3.msSince(sinceNanos);
     }
 
+    /** Until then, the victim may acknowledge writes without its lease, because its WAL may have no fence yet. */
+    private void awaitOtherLeaders(int victim, String topic) {
+        int other = victim % BROKERS + 1;
+        Awaitility.await("other brokers lead the partitions")
+                .atMost(Duration.ofMillis(BOUND_MS))
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> metadataOf(other, List.of(topic)).topics().find(topic).partitions().stream()
+                        .allMatch(partition -> partition.leaderId() >= 0 && partition.leaderId() != victim));
+    }
+
     private List<Integer> brokersKnownTo(int id) throws IOException {
+        return metadataOf(id, List.of()).brokers().stream()
+                .map(broker -> broker.nodeId())
+                .toList();
+    }
+
+    private MetadataResponseData metadataOf(int id, List<String> topics) throws IOException {
+        MetadataRequestData request = new MetadataRequestData()
+                .setTopics(topics.stream()
+                        .map(name -> new MetadataRequestData.MetadataRequestTopic().setName(name))
+                        .toList());
         try (DirectConnection connection =
                 new DirectConnection(cluster.nodes().bootstrap(id), Duration.ofSeconds(10))) {
-            MetadataResponseData answer = (MetadataResponseData)
-                    connection.ask(ApiKeys.METADATA, METADATA_VERSION, new MetadataRequestData().setTopics(List.of()));
-            return answer.brokers().stream().map(broker -> broker.nodeId()).toList();
+            return (MetadataResponseData) connection.ask(ApiKeys.METADATA, METADATA_VERSION, request);
         }
     }
 
