@@ -22,8 +22,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -146,8 +149,6 @@ class CostRequestsIT {
                 Integer.toString(64 << 20),
                 "cache.tail.bytes",
                 Integer.toString(160 << 20),
-                "storage.orphan.grace.ms", // the sweep reads, each quarter of it
-                "60000",
                 "storage.delete.grace.ms",
                 "100");
         try (SmallServer server = SmallServer.start(folder.resolve("data"), 0, WalDevices.ofThisMachine(), settings)) {
@@ -159,13 +160,20 @@ class CostRequestsIT {
                     producer.send(new ProducerRecord<>("orders", new byte[RECORD_BYTES]));
                 }
             }
-            await().atMost(Duration.ofSeconds(150))
-                    .untilAsserted(() -> assertThat(served())
-                            .containsKeys("PART", "DELETE")
-                            .hasEntrySatisfying(
-                                    "HEAD",
-                                    count -> assertThat(count)
-                                            .isGreaterThan(start.served().get("HEAD"))));
+            try (Admin admin = clients.admin()) {
+                // Deleting all records reads the producer state from the last object.
+                admin.deleteRecords(Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(RECORDS)))
+                        .all()
+                        .get();
+            }
+            // The start-up probe has sent most kinds of request already, so only an increase counts.
+            await().atMost(Duration.ofSeconds(150)).untilAsserted(() -> {
+                Map<String, Long> served = served();
+                assertThat(List.of("PUT", "PART", "GET", "DELETE"))
+                        .as("from %s to %s", start.served(), served)
+                        .allMatch(kind ->
+                                served.getOrDefault(kind, 0L) > start.served().getOrDefault(kind, 0L));
+            });
             Moment end = moment(server);
             assertThat(end.paidSince(start)).isEqualTo(end.servedSince(start)).allMatch(count -> count > 0);
         }
