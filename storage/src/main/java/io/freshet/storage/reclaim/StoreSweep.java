@@ -39,6 +39,7 @@ final class StoreSweep implements AutoCloseable {
     private static final int SAVES_PER_GRACE = 16;
 
     private final SweepParts parts;
+    private final Ownership ownership;
     private final String prefix;
     private final Garbage garbage;
     private final Counter deleted;
@@ -62,11 +63,6 @@ final class StoreSweep implements AutoCloseable {
     interface Garbage {
         CompletableFuture<Set<String>> among(List<String> keys);
 
-        /** Asked before each slice, which is skipped if the store does not belong to this cluster. */
-        default CompletableFuture<Boolean> isOwnStore() {
-            return CompletableFuture.completedFuture(true);
-        }
-
         /** One that knows at once. */
         static Garbage of(Predicate<String> isGarbage) {
             return keys -> CompletableFuture.completedFuture(
@@ -74,8 +70,22 @@ final class StoreSweep implements AutoCloseable {
         }
     }
 
+    /** Says whether the store belongs to this cluster. It is asked before each slice, which is skipped otherwise. */
+    @FunctionalInterface
+    interface Ownership {
+        /** For the cluster's object store, whose owner is checked at startup. */
+        Ownership VERIFIED = () -> CompletableFuture.completedFuture(true);
+
+        CompletableFuture<Boolean> isOwnStore();
+    }
+
     StoreSweep(SweepParts parts, String prefix, Garbage garbage, Counter deleted) {
+        this(parts, Ownership.VERIFIED, prefix, garbage, deleted);
+    }
+
+    StoreSweep(SweepParts parts, Ownership ownership, String prefix, Garbage garbage, Counter deleted) {
         this.parts = parts;
+        this.ownership = ownership;
         this.prefix = prefix;
         this.garbage = garbage;
         this.deleted = deleted;
@@ -107,7 +117,8 @@ final class StoreSweep implements AutoCloseable {
         if (parts.clock().nanoTime() - notBeforeNanos < 0) {
             return CompletableFuture.completedFuture(null);
         }
-        return garbage.isOwnStore()
+        return ownership
+                .isOwnStore()
                 .thenCompose(isOwn -> isOwn ? sweepOwnSlice() : CompletableFuture.completedFuture(null));
     }
 

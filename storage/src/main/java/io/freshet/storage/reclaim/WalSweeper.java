@@ -6,10 +6,7 @@ import io.freshet.common.stream.WalState;
 import io.freshet.wal.s3.StoreMarks;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 
 /**
  * Finds slots and fences of S3 WALs that nobody needs: those of a WAL that the quorum does not know, because it was retired or
@@ -23,7 +20,7 @@ public final class WalSweeper implements AutoCloseable {
 
     /** @param wals the WALs of a broker id that are not retired, in the local copy of the metadata */
     public WalSweeper(SweepParts parts, IntFunction<List<WalState>> wals) {
-        this(parts, wals, () -> CompletableFuture.completedFuture(true));
+        this(parts, wals, StoreSweep.Ownership.VERIFIED);
     }
 
     /** Sweeps a WAL store only while it has a mark of this cluster, because a wrong URI can name the store of another one. */
@@ -35,22 +32,14 @@ public final class WalSweeper implements AutoCloseable {
                         .thenApply(mark -> mark.isPresent() && StoreMarks.belongsTo(mark.get(), clusterId)));
     }
 
-    private WalSweeper(
-            SweepParts parts, IntFunction<List<WalState>> wals, Supplier<CompletableFuture<Boolean>> isOwnStore) {
+    private WalSweeper(SweepParts parts, IntFunction<List<WalState>> wals, StoreSweep.Ownership ownership) {
         this.wals = wals;
-        StoreSweep.Garbage garbage = new StoreSweep.Garbage() {
-            @Override
-            public CompletableFuture<Set<String>> among(List<String> keys) {
-                return StoreSweep.Garbage.of(WalSweeper.this::isGarbage).among(keys);
-            }
-
-            @Override
-            public CompletableFuture<Boolean> isOwnStore() {
-                return isOwnStore.get();
-            }
-        };
         this.sweep = new StoreSweep(
-                parts, ObjectKeys.WAL_PREFIX, garbage, parts.meters().counter("freshet.storage.orphan.slots.deleted"));
+                parts,
+                ownership,
+                ObjectKeys.WAL_PREFIX,
+                StoreSweep.Garbage.of(this::isGarbage),
+                parts.meters().counter("freshet.storage.orphan.slots.deleted"));
     }
 
     private boolean isGarbage(String key) {
