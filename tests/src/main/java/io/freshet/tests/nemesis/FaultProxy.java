@@ -35,7 +35,7 @@ public final class FaultProxy implements AutoCloseable {
         BUCKET_GONE,
         /** 507 QuotaExceeded for writes; the rest goes on. */
         BUCKET_FULL,
-        /** No answer until the fault ends; nothing is done. */
+        /** No response until the fault ends or the client disconnects; nothing is done. */
         HANGS,
         /** All is done, and the connection closed without a word. */
         ANSWER_LOST,
@@ -52,6 +52,7 @@ public final class FaultProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final int targetPort;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> hanging = ConcurrentHashMap.newKeySet();
     private final AtomicLong spoiled = new AtomicLong();
     private volatile Fault fault = Fault.NONE;
     private volatile boolean closed;
@@ -88,6 +89,16 @@ public final class FaultProxy implements AutoCloseable {
         fault = next;
         if (next == Fault.GONE) {
             open.forEach(this::reset);
+        } else if (next != Fault.HANGS) {
+            hanging.forEach(FaultProxy::endHang);
+        }
+    }
+
+    private static void endHang(Socket client) {
+        try {
+            client.shutdownInput();
+        } catch (IOException e) {
+            // The connection is already closed.
         }
     }
 
@@ -133,7 +144,7 @@ public final class FaultProxy implements AutoCloseable {
             InputStream fromTarget = new BufferedInputStream(target.getInputStream(), COPY_BYTES);
             boolean goesOn = true;
             while (goesOn) {
-                goesOn = exchange(fromClient, client.getOutputStream(), fromTarget, target.getOutputStream());
+                goesOn = exchange(client, fromClient, fromTarget, target.getOutputStream());
             }
             open.remove(target);
         } catch (IOException e) {
@@ -144,9 +155,9 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /** One request and its answer; false when the connections are to be closed. */
-    private boolean exchange(
-            InputStream fromClient, OutputStream toClient, InputStream fromTarget, OutputStream toTarget)
+    private boolean exchange(Socket client, InputStream fromClient, InputStream fromTarget, OutputStream toTarget)
             throws IOException {
+        OutputStream toClient = client.getOutputStream();
         Head request = Head.read(fromClient);
         if (request == null) {
             return false;
@@ -173,9 +184,7 @@ public final class FaultProxy implements AutoCloseable {
         request.copyBody(fromClient, sink, Long.MAX_VALUE);
         sink.flush();
         if (present == Fault.HANGS) {
-            while (fault == Fault.HANGS && !closed) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-            }
+            hang(client, fromClient);
             return false;
         }
         if (!isForwarded) {
@@ -185,6 +194,18 @@ public final class FaultProxy implements AutoCloseable {
             return true;
         }
         return answer(present, request, fromTarget, toClient);
+    }
+
+    /** Blocks in a read, so that a request uses no CPU while it hangs, and no thread after its client has timed out. */
+    private void hang(Socket client, InputStream fromClient) throws IOException {
+        hanging.add(client);
+        try {
+            if (fault == Fault.HANGS && !closed) {
+                fromClient.transferTo(OutputStream.nullOutputStream());
+            }
+        } finally {
+            hanging.remove(client);
+        }
     }
 
     private boolean answer(Fault present, Head request, InputStream fromTarget, OutputStream toClient)
