@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Finds the WALs that are not in the cluster's object store, and keeps one client for each of their stores. Used by one thread. */
@@ -31,18 +32,19 @@ final class PlacedWals implements AutoCloseable {
 
     private final OpenStore main;
     private final WalStoreOptions options;
-    private final Duration timeout;
+    private final Function<String, Duration> timeouts;
     private final Map<String, WalStoreClient> clients = new LinkedHashMap<>();
     private final Map<String, WalStoreClient> searched = new LinkedHashMap<>();
 
     PlacedWals(OpenStore main, WalStoreOptions options) {
-        this(main, options, TIMEOUT);
+        this(main, options, uri -> TIMEOUT);
     }
 
-    PlacedWals(OpenStore main, WalStoreOptions options, Duration timeout) {
+    /** @param timeouts the request timeout of the store with a given URI */
+    PlacedWals(OpenStore main, WalStoreOptions options, Function<String, Duration> timeouts) {
         this.main = main;
         this.options = options;
-        this.timeout = timeout;
+        this.timeouts = timeouts;
     }
 
     /** A WAL, without a slot. */
@@ -64,7 +66,7 @@ final class PlacedWals implements AutoCloseable {
     }
 
     private WalStoreClient client(String recordedUri) {
-        return clients.computeIfAbsent(options.uriOf(recordedUri), uri -> new WalStoreClient(uri, timeout));
+        return clients.computeIfAbsent(options.uriOf(recordedUri), uri -> new WalStoreClient(uri, timeouts.apply(uri)));
     }
 
     /** Makes {@link #forEachStray} search this store too if that cluster has marked it, although no placement may list it. */

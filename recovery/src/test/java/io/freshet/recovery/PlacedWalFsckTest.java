@@ -104,7 +104,9 @@ class PlacedWalFsckTest {
             System.setProperty("aws.secretAccessKey", "test");
             Findings findings = new Findings(wal);
             try (PlacedWals placed = new PlacedWals(
-                    wal.main, new WalStoreOptions(Map.of(wal.uri("c"), uri), false), Duration.ofSeconds(2))) {
+                    wal.main,
+                    new WalStoreOptions(Map.of(wal.uri("c"), uri), false),
+                    store -> store.equals(uri) ? Duration.ofSeconds(2) : PlacedWals.TIMEOUT)) {
                 assertThat(new PlacedWalFsck(wal, placed, wal.reads, false, findings)
                                 .check(wal.wals().get(0)))
                         .isEqualTo(8);

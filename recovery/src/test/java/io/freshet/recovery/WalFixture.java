@@ -17,6 +17,7 @@ import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
+import io.freshet.objectstore.WalStorePool;
 import io.freshet.storage.format.SlotObjects;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.wal.WalEntry;
@@ -38,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -65,7 +65,6 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
     volatile Map<Long, Long> sealedEnds = Map.of();
 
     private final Path root;
-    private final Map<String, OpenStore> stores = new ConcurrentHashMap<>();
     private final Threads.SchedulerThread scheduler = Threads.scheduler("wal-fixture");
     private final ExecutorService executor = Threads.pool("wal-fixture", 1, 1000);
     private final S3WalServices services =
@@ -78,11 +77,18 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
         this.root = root;
         this.epoch = names.length == 1 ? REGISTRATION : WalEpochs.express(REGISTRATION);
         this.state = new WalState(1, epoch, 0, WalState.NOT_SEALED);
-        this.main = open(uri("main"));
+        this.main = OpenStore.open(uri("main"));
+        try (WalStorePool clients = newClients()) {
+            write(walStores(clients), names);
+        }
+        Files.deleteIfExists(root.resolve("main").resolve(ObjectKeys.walEndKey(1, epoch)));
+    }
+
+    private void write(WalStores stores, String... names) {
         S3WalConfig config =
                 new S3WalConfig(1, epoch, S3WalConfig.Batching.FAST, S3WalConfig.Flight.FAST, 1 << 30, 60_000);
         S3Wal wal = main.await(
-                S3Wal.open(config, walStores(), Stream.of(names).map(this::uri).toList(), this, format, services));
+                S3Wal.open(config, stores, Stream.of(names).map(this::uri).toList(), this, format, services));
         await().pollInterval(Duration.ofMillis(5))
                 .until(() -> wal.stores().stream().allMatch(StoreStatus::isAvailable));
         for (long slot = 0; slot < SLOTS; slot++) {
@@ -94,15 +100,18 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
                 .until(() -> Stream.of(names)
                         .allMatch(name -> LongStream.range(0, SLOTS).allMatch(slot -> Files.exists(file(name, slot)))));
         wal.close();
-        Files.deleteIfExists(root.resolve("main").resolve(ObjectKeys.walEndKey(1, epoch)));
     }
 
-    private OpenStore open(String uri) {
-        return stores.computeIfAbsent(uri, OpenStore::open);
+    /**
+     * The clients of one broker. A WAL waits for only two stores, so a write to the third can outlast it. Closing the clients waits
+     * for such writes and rejects later ones, after which a test can change the directories.
+     */
+    private WalStorePool newClients() {
+        return new WalStorePool(List.of(), new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure());
     }
 
-    private WalStores walStores() {
-        return new WalStores(main.writable(), uri -> open(uri).writable(), "old", 0);
+    private WalStores walStores(WalStorePool clients) {
+        return new WalStores(clients.open(uri("main")), clients::open, "old", 0);
     }
 
     String uri(String name) {
@@ -142,13 +151,9 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
 
     /** Seals the WAL as a broker does, with new clients, and returns the end offset of stream 1. */
     long takeOver() {
-        stores.values().removeIf(store -> {
-            if (store != main) {
-                store.close();
-            }
-            return store != main;
-        });
-        main.await(new S3WalRecovery(2, 4, walStores(), this, format, services).seal(state));
+        try (WalStorePool clients = newClients()) {
+            main.await(new S3WalRecovery(2, 4, walStores(clients), this, format, services).seal(state));
+        }
         return sealedEnds.getOrDefault(1L, 0L);
     }
 
@@ -239,7 +244,7 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
     @Override
     public void close() {
         reads.close();
-        stores.values().forEach(OpenStore::close);
+        main.close();
         scheduler.close();
         Threads.stop(executor, Duration.ofSeconds(5));
     }
