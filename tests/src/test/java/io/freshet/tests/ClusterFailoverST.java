@@ -342,7 +342,7 @@ class ClusterFailoverST {
     }
 
     private static int controller() throws InterruptedException {
-        return cluster.nodes().controller().orElseThrow();
+        return cluster.controller();
     }
 
     private static int otherThanController() throws InterruptedException {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -179,8 +180,9 @@ class ExpressWalST {
         return directory.resolve("history.jsonl");
     }
 
-    private static int otherThanController(Cluster cluster) throws InterruptedException {
-        return cluster.controller().orElseThrow() % cluster.ids().size() + 1;
+    private static int otherThanController(Cluster cluster) {
+        OptionalInt controller = await().atMost(TIMEOUT).until(cluster::controller, OptionalInt::isPresent);
+        return controller.getAsInt() % cluster.ids().size() + 1;
     }
 
     private static void awaitWrites(Workload workload) {

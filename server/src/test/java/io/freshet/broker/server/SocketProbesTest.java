@@ -22,16 +22,19 @@ class SocketProbesTest {
         try (SocketProbes probes = new SocketProbes("INTERNAL");
                 ServerSocket external = listen()) {
             ListenerProbe probe;
+            Socket accepted;
             try (ServerSocket internal = listen()) {
                 probe = probes.of(broker(
                         endpoint("EXTERNAL", external.getLocalPort()), endpoint("INTERNAL", internal.getLocalPort())));
 
                 assertThat(probe.connect().join()).isEqualTo(Result.ACCEPTED);
-                try (Socket accepted = internal.accept()) {
-                    assertThat(accepted.getInputStream().read()).isEqualTo(-1);
-                }
+                accepted = internal.accept();
             }
-            assertThat(probe.connect().join()).isEqualTo(Result.REFUSED);
+            // While this connection is open, the system does not assign the port to another listener.
+            try (accepted) {
+                assertThat(accepted.getInputStream().read()).isEqualTo(-1);
+                assertThat(probe.connect().join()).isEqualTo(Result.REFUSED);
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,11 @@ public final class WalStoreProcess implements AutoCloseable {
     /** Below the ports of local clusters and the ephemeral range, so that no connection takes the port of a killed server. */
     private static final int FIRST_PORT = 12_000;
 
-    private static final int END_PORT = 15_000;
+    private static final int PORTS = 3_000;
+
+    /** Ports are used in turn, because the port of a server that is still starting appears to be free. */
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
     /** The server writes an object under its key and a UUID, and then links it to its key. */
     private static final String UNFINISHED = ".*-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
@@ -48,7 +53,7 @@ public final class WalStoreProcess implements AutoCloseable {
 
     private static int freePort(String host) throws IOException {
         for (int tries = 1; ; tries++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, END_PORT);
+            int port = FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS;
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(host))) {
                 return socket.getLocalPort();
             } catch (IOException e) {
