@@ -15,6 +15,7 @@ import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.raft.FileQuorumStateStore;
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.KafkaRaftClientDriver;
+import org.apache.kafka.raft.QuorumConfig;
 import org.apache.kafka.raft.QuorumStateStore;
 import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.raft.TimingWheelExpirationService;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Files, and a thread that polls. */
 final class ThreadedGround implements RaftGround {
+    /** Kafka's limit for a graceful shutdown. */
+    private static final int MAX_SHUTDOWN_TIMEOUT_MS = 5000;
+
     private final Path logDirectory;
     private final KafkaScheduler scheduler = new KafkaScheduler(1, true, "freshet-raft-scheduler");
     private final SystemTimer timer = new SystemTimer("freshet-raft-expiration");
@@ -38,6 +42,7 @@ final class ThreadedGround implements RaftGround {
     private @Nullable KafkaRaftClient<ApiMessageAndVersion> client;
     private @Nullable LogContext context;
     private @Nullable KafkaRaftClientDriver<ApiMessageAndVersion> driver;
+    private int shutdownTimeoutMs = MAX_SHUTDOWN_TIMEOUT_MS;
 
     /** @param directory the metadata directory */
     ThreadedGround(Path directory) {
@@ -100,6 +105,8 @@ final class ThreadedGround implements RaftGround {
     @Override
     public KafkaRaftClient<ApiMessageAndVersion> client(ClientParts parts) {
         RaftLogSettings settings = parts.settings();
+        QuorumConfig quorum = settings.quorumConfig();
+        shutdownTimeoutMs = Math.min(quorum.fetchTimeoutMs(), MAX_SHUTDOWN_TIMEOUT_MS);
         KafkaRaftClient<ApiMessageAndVersion> made = new KafkaRaftClient<>(
                 settings.nodeId(),
                 settings.directoryId(),
@@ -114,7 +121,7 @@ final class ThreadedGround implements RaftGround {
                 settings.bootstrapAddresses(),
                 settings.ownEndpoints(parts.channel().listenerName()),
                 Feature.KRAFT_VERSION.supportedVersionRange(),
-                settings.quorumConfig());
+                quorum);
         client = made;
         context = parts.context();
         return made;
@@ -150,13 +157,17 @@ final class ThreadedGround implements RaftGround {
         RaftMetadataLog.quietly("expiration timer", timer::close);
     }
 
+    /**
+     * A voter waits until it knows another leader, which never happens for the last voter of a quorum. The wait ends after the fetch
+     * timeout, because by then the other voters start an election even if they missed the resignation.
+     */
     @Override
     public void stopClient() throws InterruptedException {
-        KafkaRaftClientDriver<ApiMessageAndVersion> running = driver;
-        if (running != null) {
-            running.shutdown();
-        } else if (client != null) {
-            client.close();
+        try (KafkaRaftClient<ApiMessageAndVersion> stopping = client) {
+            if (stopping != null && driver != null) {
+                stopping.shutdown(shutdownTimeoutMs);
+                driver.join();
+            }
         }
     }
 
