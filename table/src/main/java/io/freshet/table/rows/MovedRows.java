@@ -46,7 +46,7 @@ public final class MovedRows {
         Origin.stamp(copy, position);
         try {
             if (writer == null) {
-                writer = Parquet.write(output)
+                writer = HadoopDefaults.skip(Parquet::write, output)
                         .schema(schema)
                         .createWriterFunc(GenericParquetWriter::create)
                         .build();

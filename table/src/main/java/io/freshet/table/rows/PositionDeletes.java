@@ -150,8 +150,8 @@ public final class PositionDeletes {
 
     private DeleteFile writeFile(List<Rows> sorted) throws IOException {
         FilePartition partition = FilePartition.of(table, schema, sorted.get(0).file);
-        PositionDeleteWriter<Void> writer = Parquet.writeDeletes(
-                        newFile(FileFormat.PARQUET).encryptingOutputFile())
+        PositionDeleteWriter<Void> writer = HadoopDefaults.skip(
+                        Parquet::writeDeletes, newFile(FileFormat.PARQUET).encryptingOutputFile())
                 .setAll(table.properties())
                 .withSpec(partition.spec())
                 .withPartition(partition.values())

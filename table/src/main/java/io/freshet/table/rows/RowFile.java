@@ -88,7 +88,7 @@ public final class RowFile {
         OutputFile output =
                 (hasDirectory ? files.newOutputFile(spec, partition) : files.newOutputFile()).encryptingOutputFile();
         try {
-            DataWriter<Record> writer = Parquet.writeData(output)
+            DataWriter<Record> writer = HadoopDefaults.skip(Parquet::writeData, output)
                     .setAll(withoutDictionaries(content.plainColumns()))
                     .setAll(SIZE_CHECKS)
                     .forTable(table)

@@ -112,7 +112,7 @@ public final class UpsertFiles {
         OutputFile output = newFile("deletes");
         deletes = output;
         try {
-            EqualityDeleteWriter<Record> writer = Parquet.writeDeletes(output)
+            EqualityDeleteWriter<Record> writer = HadoopDefaults.skip(Parquet::writeDeletes, output)
                     .forTable(table)
                     .rowSchema(columns)
                     .withSpec(RowFile.unpartitioned(table))
