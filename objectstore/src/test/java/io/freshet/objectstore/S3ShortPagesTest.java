@@ -30,6 +30,7 @@ class S3ShortPagesTest {
     private static final List<String> KEYS =
             IntStream.range(10, 21).mapToObj(i -> "k/" + i).toList();
     private static S3Server server;
+    private static S3AsyncClient upstream;
 
     private final StoreFixture fixture = new StoreFixture();
     private ShortPagesProxy proxy;
@@ -39,6 +40,7 @@ class S3ShortPagesTest {
     static void start() throws Exception {
         server = S3Server.start(null);
         server.createBucket("bucket");
+        upstream = ShortPagesProxy.client(server.endpoint());
         try (StoreFixture fixture = new StoreFixture();
                 ObjectStore direct = open(fixture, server.endpoint())) {
             KEYS.forEach(key -> get(direct.put("cluster/" + key, text("x"))));
@@ -47,6 +49,7 @@ class S3ShortPagesTest {
 
     @AfterAll
     static void stop() {
+        upstream.close();
         server.close();
     }
 
@@ -63,7 +66,7 @@ class S3ShortPagesTest {
     }
 
     private void connect(Defect defect) throws IOException {
-        proxy = new ShortPagesProxy(server, defect);
+        proxy = new ShortPagesProxy(upstream, defect);
         store = open(fixture, proxy.endpoint());
     }
 

@@ -48,15 +48,15 @@ public final class ShortPagesProxy implements AutoCloseable {
     private final Defect defect;
     private final AtomicInteger requests = new AtomicInteger();
 
-    public ShortPagesProxy(S3Server target, Defect defect) throws IOException {
+    public ShortPagesProxy(S3AsyncClient upstream, Defect defect) throws IOException {
         this.defect = defect;
-        upstream = client(target.endpoint());
+        this.upstream = upstream;
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::respond);
         server.start();
     }
 
-    /** A plain client of the AWS SDK. */
+    /** A plain client of the AWS SDK. Closing the last one takes two seconds, so tests share theirs. */
     public static S3AsyncClient client(URI endpoint) {
         return S3AsyncClient.builder()
                 .endpointOverride(endpoint)
@@ -125,6 +125,5 @@ public final class ShortPagesProxy implements AutoCloseable {
     @Override
     public void close() {
         server.stop(0);
-        upstream.close();
     }
 }

@@ -48,7 +48,7 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
         private int ownerId;
         private long startOffset;
         private long endOffset;
-        private final NavigableMap<Long, StreamSegment> segments = new TreeMap<>();
+        private final SortedSegments segments = new SortedSegments();
     }
 
     private final Clock clock;
@@ -118,7 +118,7 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
 
     public synchronized void deleteStream(long streamId) {
         Stream stream = streams.remove(streamId);
-        stream.segments.values().forEach(segment -> unlink(segment.objectId()));
+        stream.segments.removeBefore(Long.MAX_VALUE).forEach(segment -> unlink(segment.objectId()));
     }
 
     public synchronized void registerBroker(int brokerId, long brokerEpoch) {
@@ -142,20 +142,7 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
     public synchronized List<StreamSegment> segments(long streamId, long offset, int limit) {
         manifestReads++;
         Stream stream = streams.get(streamId);
-        List<StreamSegment> found = new ArrayList<>();
-        if (stream == null) {
-            return found;
-        }
-        Long first = stream.segments.floorKey(offset);
-        boolean holds = first != null && stream.segments.get(first).endOffset() > offset;
-        for (StreamSegment segment :
-                stream.segments.tailMap(holds ? first : offset, true).values()) {
-            if (found.size() == limit) {
-                break;
-            }
-            found.add(segment);
-        }
-        return found;
+        return stream == null ? new ArrayList<>() : stream.segments.from(offset, limit);
     }
 
     @Override
@@ -215,7 +202,7 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
                 && commit.leaderEpoch() >= stream.leaderEpoch
                 && segment.startOffset() == stream.endOffset;
         if (accepted) {
-            stream.segments.put(segment.startOffset(), segment);
+            stream.segments.put(segment);
             stream.endOffset = segment.endOffset();
         }
         return accepted;
@@ -236,10 +223,7 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
                     ErrorKind.INVALID, "Start " + newStartOffset + " lies behind the end " + stream.endOffset);
         }
         stream.startOffset = Math.max(stream.startOffset, newStartOffset);
-        while (!stream.segments.isEmpty()
-                && stream.segments.firstEntry().getValue().endOffset() <= stream.startOffset) {
-            unlink(stream.segments.pollFirstEntry().getValue().objectId());
-        }
+        stream.segments.removeBefore(stream.startOffset).forEach(segment -> unlink(segment.objectId()));
         return null;
     }
 
@@ -254,16 +238,14 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
     /** Moves a committed segment into another object, as a compaction would. */
     public synchronized void replaceObject(StreamSegment segment, long newObjectId) {
         Stream stream = streams.get(segment.streamId());
-        stream.segments.put(
+        stream.segments.put(new StreamSegment(
+                segment.streamId(),
                 segment.startOffset(),
-                new StreamSegment(
-                        segment.streamId(),
-                        segment.startOffset(),
-                        segment.endOffset(),
-                        newObjectId,
-                        segment.sizeBytes(),
-                        segment.minTimestampMs(),
-                        segment.maxTimestampMs()));
+                segment.endOffset(),
+                newObjectId,
+                segment.sizeBytes(),
+                segment.minTimestampMs(),
+                segment.maxTimestampMs()));
         liveByObject.computeIfAbsent(newObjectId, id -> new Live(segment.sizeBytes())).segments++;
         unlink(segment.objectId());
     }
@@ -326,14 +308,13 @@ public final class MemoryStreamMetadata implements StreamMetadata, CompactionMet
             List<StreamSegment> inserted = allInserted.getOrDefault(streamId, List.of());
             requireSameOffsets(removed, inserted, made.keySet());
             Stream stream = streams.get(streamId);
-            if (stream == null
-                    || removed.stream().anyMatch(old -> !old.equals(stream.segments.get(old.startOffset())))) {
+            if (stream == null || !removed.stream().allMatch(stream.segments::contains)) {
                 refused.add(streamId);
                 continue;
             }
-            removed.forEach(old -> stream.segments.remove(old.startOffset()));
+            removed.forEach(stream.segments::remove);
             for (StreamSegment segment : inserted) {
-                stream.segments.put(segment.startOffset(), segment);
+                stream.segments.put(segment);
                 made.get(segment.objectId()).segments++;
             }
             removed.forEach(old -> unlink(old.objectId()));

@@ -5,12 +5,13 @@ import io.freshet.common.FreshetException;
 import io.freshet.wal.WalEntry;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** One record of one stream. Its payload is wiped as soon as nobody may read it any more. */
 final class SimEntry implements WalEntry {
+    private static final byte[] WIPED = "#".repeat(4096).getBytes(StandardCharsets.UTF_8);
+
     final long streamId;
     final int leaderEpoch;
     final long offset;
@@ -86,7 +87,14 @@ final class SimEntry implements WalEntry {
     public void releasePayload() {
         holds--;
         if (holds == 0) {
-            Arrays.fill(payload, (byte) '#');
+            wipe();
+        }
+    }
+
+    /** Fills by copying, because the C1 compiler of the test JVMs compiles {@code Arrays.fill} to a loop over single bytes. */
+    private void wipe() {
+        for (int at = 0; at < payload.length; at += WIPED.length) {
+            System.arraycopy(WIPED, 0, payload, at, Math.min(WIPED.length, payload.length - at));
         }
     }
 
