@@ -7,14 +7,14 @@ import org.apache.iceberg.io.OutputFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each of Iceberg's Parquet writers creates a Hadoop configuration, which parses Hadoop's {@code core-default.xml}. That takes
+ * Each of Iceberg's Parquet writers creates a Hadoop configuration, which parses Hadoop's {@code *-default.xml} files. That takes
  * longer than writing a small file, and the codecs have the same defaults in their code.
  */
 final class HadoopDefaults {
     private static final ClassLoader HIDING = new ClassLoader(HadoopDefaults.class.getClassLoader()) {
         @Override
         public @Nullable URL getResource(String name) {
-            return name.equals("core-default.xml") ? null : super.getResource(name);
+            return name.endsWith("-default.xml") ? null : super.getResource(name);
         }
     };
 
