@@ -35,6 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rewrites tables of the first type mapping, whose records are Debezium's JSON. */
 class RewriteTest {
@@ -542,5 +544,31 @@ class RewriteTest {
         orders.topic.deleteBefore(0, 2);
         assertThatThrownBy(() -> rewrite(new Rewrite.Accepted(false, false, true)))
                 .hasMessageContaining("no valid published record");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTableThatSkipsBadRecordsNeedsConfirmationOnlyIfSkippedRecordsBecomeRows(boolean isUpsert) throws IOException {
+        orders.settings.put("table.errors", "skip");
+        if (isUpsert) {
+            upsertBy("id");
+        }
+        write(1, 0);
+        write(1, 1);
+        orders.topic.add(0, (String) null, "{torn");
+        publish();
+        rewrite(NOTHING);
+        List<String> before = rows();
+
+        write(2, 0);
+        new TableRepair(warehouse, settings(), Randomness.secure())
+                .seek()
+                .run(orders.topic.open(), LogPoint.parse("latest"));
+        orders.topic.deleteBefore(0, 1);
+        assertThatThrownBy(() -> rewrite(NOTHING)).hasMessageContaining("--include-skipped");
+        assertThat(rows()).isEqualTo(before);
+
+        rewrite(new Rewrite.Accepted(false, false, true));
+        assertThat(rows()).hasSize(before.size() + 1).contains(right(3, 2, 0));
     }
 }

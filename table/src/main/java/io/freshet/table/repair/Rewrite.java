@@ -163,7 +163,7 @@ public final class Rewrite {
             return Optional.of(new Done(columns, List.of(), 0, 0, 0, 0));
         }
         StreamHead head = corrector.begin().head().orElseThrow();
-        if (!skipsTombstones()) {
+        if (!skipsRecords()) {
             requireAcceptedSkips(sum(head, PartitionProgress::skipped), accepted);
         }
         Backfill.abort(table, letterTable);
@@ -189,13 +189,14 @@ public final class Rewrite {
     }
 
     /** Such a table has skipped offsets without a seek, so only the draft shows whether any become rows. */
-    private boolean skipsTombstones() {
-        return settings.rows().envelope() == Envelope.debezium
-                && settings.rows().mode() == TableMode.append;
+    private boolean skipsRecords() {
+        return skipsBadRecords
+                || (settings.rows().envelope() == Envelope.debezium
+                        && settings.rows().mode() == TableMode.append);
     }
 
     private void requireAcceptedSkips(long skipped, Accepted accepted) {
-        if (skipped > 0 && !skipsBadRecords && !accepted.skipped()) {
+        if (skipped > 0 && !accepted.skipped()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     skipped
@@ -246,9 +247,8 @@ public final class Rewrite {
                     new RewriteCounts(draft, letters, skipsBadRecords, claim.id() + "-" + randomness.nextUuid());
             StreamHead to = counts.head(now.head().orElseThrow(), claim.id());
             requireAccepted(accepted, rows, counts);
-            if (skipsTombstones()) {
-                ToLongFunction<PartitionProgress> stored = progress -> progress.rows() + progress.deadLetters();
-                requireAcceptedSkips(sum(to, stored) - sum(now.head().orElseThrow(), stored), accepted);
+            if (skipsRecords()) {
+                requireAcceptedSkips(counts.publishedSkips(to), accepted);
             }
             if (draft.commit(claim).commit(table, now, to)) {
                 corrector.settleSoon(new TablePosition(Optional.of(to), null));

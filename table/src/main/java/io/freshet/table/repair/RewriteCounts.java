@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The dead letters and counts of one attempt to commit a rewrite. Used by one thread, once. */
@@ -124,10 +125,27 @@ final class RewriteCounts {
 
     /** A lower bound of the rows of an upsert table that it had already replaced or deleted. Follows {@link #head}. */
     long outdatedRows() {
-        long skipped = draft.oldProgress().values().stream()
-                .mapToLong(PartitionProgress::skipped)
-                .sum();
+        long skipped = sum(draft.oldProgress(), PartitionProgress::skipped);
         return Math.max(0, draft.rows().promoted().size() - promotedLetters - skipped - demotedRows);
+    }
+
+    /**
+     * Estimates the skipped records that become rows or dead letters. Commits record how many offsets were skipped, but not which or why.
+     *
+     * @param to the result of {@link #head}
+     */
+    long publishedSkips(StreamHead to) {
+        ToLongFunction<PartitionProgress> stored =
+                progress -> progress.rows() + (skipsBadRecords ? 0 : progress.deadLetters());
+        long added =
+                sum(to.partitions(), stored) - sum(draft.oldProgress(), stored) + (skipsBadRecords ? demotedRows : 0);
+        // The counts of an upsert table hide new rows if the topic has deleted replaced records.
+        long promoted = draft.rows().promoted().size() - promotedLetters;
+        return Math.min(Math.max(added, promoted), sum(draft.oldProgress(), PartitionProgress::skipped));
+    }
+
+    private static long sum(Map<Integer, PartitionProgress> partitions, ToLongFunction<PartitionProgress> count) {
+        return partitions.values().stream().mapToLong(count).sum();
     }
 
     String firstReason() {
