@@ -215,8 +215,17 @@ public final class Tables {
     /** The same for a table that a cluster has made. */
     public static TableReport verify(
             CatalogAddress address, TableName name, Optional<Map<String, ?>> client, Map<String, String> settings) {
+        return verify(address, name, client, settings, UnaryOperator.identity());
+    }
+
+    public static TableReport verify(
+            CatalogAddress address,
+            TableName name,
+            Optional<Map<String, ?>> client,
+            Map<String, String> settings,
+            UnaryOperator<RowSettings> withRegistry) {
         try (Warehouse warehouse = Warehouse.of(address)) {
-            return verify(warehouse, name, TableRange.WHOLE, client, settings);
+            return verify(warehouse, name, TableRange.WHOLE, client, settings, withRegistry);
         }
     }
 

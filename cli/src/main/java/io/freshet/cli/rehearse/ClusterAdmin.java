@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
@@ -49,14 +50,13 @@ public final class ClusterAdmin implements AutoCloseable {
                 .next();
     }
 
-    /** What was set for the topic itself; values that the cluster keeps secret are missing. */
+    /** What was set for the topic itself; values that the cluster keeps secret are empty. */
     Map<String, String> settings(String topic) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         Map<String, String> own = new HashMap<>();
         answer(admin.describeConfigs(List.of(resource)).all()).values().iterator().next().entries().stream()
-                .filter(entry ->
-                        entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG && entry.value() != null)
-                .forEach(entry -> own.put(entry.name(), entry.value()));
+                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                .forEach(entry -> own.put(entry.name(), Objects.requireNonNullElse(entry.value(), "")));
         return own;
     }
 

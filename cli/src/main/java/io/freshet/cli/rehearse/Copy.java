@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.rehearse;
 
+import io.freshet.broker.config.TableKeys;
+import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.table.catalog.TableName;
 import java.nio.charset.StandardCharsets;
@@ -32,8 +34,18 @@ record Copy(String topic, int partitions, TableName table, Map<String, String> s
         settings = Map.copyOf(settings);
     }
 
-    /** @param id that no other rehearsal has */
-    static Copy of(String original, int partitions, Map<String, String> originalSettings, String id) {
+    /**
+     * INVALID if the original needs an external schema registry, and {@code registry} is empty.
+     *
+     * @param originalSettings with empty values for secrets
+     * @param id that no other rehearsal has
+     */
+    static Copy of(
+            String original,
+            int partitions,
+            Map<String, String> originalSettings,
+            Optional<String> registry,
+            String id) {
         Map<String, String> settings = new HashMap<>();
         originalSettings.forEach((name, value) -> {
             if (name.startsWith(PREFIX) || name.startsWith("automq.table.")) {
@@ -43,10 +55,21 @@ record Copy(String topic, int partitions, TableName table, Map<String, String> s
         settings.keySet()
                 .removeIf(name -> name.equals(PAUSE)
                         || name.equals(BROKERS)
+                        || name.equals(TableKeys.SCHEMA_POLICY) // it would reject all records: the copy has no subjects
                         || name.startsWith("automq.table.topic.enable")
                         || name.startsWith("automq.table.topic.namespace")
                         || name.startsWith("automq.table.topic.commit")
                         || name.startsWith("automq.table.topic.errors"));
+        boolean hasRegistry = settings.remove(TableKeys.SCHEMA_REGISTRY) != null;
+        registry.ifPresent(url -> settings.put(TableKeys.SCHEMA_REGISTRY, url));
+        if (hasRegistry && TableKeys.usesBuiltInRegistry(TableKeys.settings(settings))) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "Topic " + original
+                            + " has an external schema registry; set its URL with --schema-registry, because the"
+                            + " cluster does not disclose it. If the topic has table.schema.registry=built-in, delete that"
+                            + " configuration instead");
+        }
         String namespace = "rehearsal_" + id;
         settings.put(ENABLE, "true");
         settings.put("table.namespace", namespace);

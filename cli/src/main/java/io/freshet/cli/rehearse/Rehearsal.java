@@ -4,6 +4,7 @@ package io.freshet.cli.rehearse;
 import io.freshet.cli.table.ClusterIndexes;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.registry.RegistryTransport;
 import io.freshet.common.runtime.Threads;
 import io.freshet.table.IndexCheck;
 import io.freshet.table.OtherEngine;
@@ -296,11 +297,16 @@ final class Rehearsal {
     }
 
     /** With no record on its way any more. */
-    String verify(CatalogAddress http, Map<String, ?> client, ClusterIndexes indexes) {
+    String verify(CatalogAddress http, Map<String, ?> client, ClusterIndexes indexes, RegistryTransport builtIn) {
         writer.stop();
         awaitNow();
         TableReport report = IndexCheck.addTo(
-                Tables.verify(http, copy.table(), Optional.of(client), copy.settings()),
+                Tables.verify(
+                        http,
+                        copy.table(),
+                        Optional.of(client),
+                        copy.settings(),
+                        rows -> rows.withBuiltIn(topic -> builtIn)),
                 http,
                 copy.table(),
                 indexes::scan);

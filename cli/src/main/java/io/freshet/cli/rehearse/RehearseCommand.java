@@ -11,6 +11,7 @@ import io.freshet.cli.output.Printing;
 import io.freshet.cli.output.TextTable;
 import io.freshet.cli.table.ClientConfig;
 import io.freshet.cli.table.ClusterIndexes;
+import io.freshet.cli.table.ClusterRegistry;
 import io.freshet.cli.table.StopSignal;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -20,6 +21,7 @@ import io.freshet.table.catalog.CatalogAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -74,6 +76,13 @@ public final class RehearseCommand implements Callable<Integer> {
     @Nullable
     String killWith;
 
+    @Option(
+            names = "--schema-registry",
+            paramLabel = "URL",
+            description = "The topic's table.schema.registry, if it has one. The cluster does not disclose it.")
+    @Nullable
+    String registry;
+
     @Mixin
     ClientConfig client;
 
@@ -117,12 +126,13 @@ public final class RehearseCommand implements Callable<Integer> {
         List<ConsumerRecord<byte[], byte[]>> sample = Sample.of(settings, topic, partitions);
         String id = Long.toHexString(Randomness.secure().nextLong() >>> 32);
         Map<String, String> original = admin.settings(topic);
-        Copy copy = Copy.of(topic, partitions, original, id);
+        Copy copy = Copy.of(topic, partitions, original, Optional.ofNullable(registry), id);
         print.text("Rehearsing with topic %s and table %s", copy.topic(), copy.table());
         print.table(scorecard);
         HttpLogin login = HttpLogin.of(client.file().orElse(null));
         CatalogAddress catalog = Catalogs.at(http, login);
         ClusterIndexes indexes = new ClusterIndexes(http, login, print::progress);
+        ClusterRegistry builtIn = new ClusterRegistry(http, login);
         Copy keyed = copy.forUpserts();
         try (OtherEngine engine = new OtherEngine(catalog, copy.table());
                 OtherEngine keyedEngine = new OtherEngine(catalog, keyed.table())) {
@@ -140,8 +150,8 @@ public final class RehearseCommand implements Callable<Integer> {
                     Killing killing = new Killing(killWith, http, login);
                     score(scores, "kill a broker", () -> steps.kill(killing, upserts::moveTo));
                     score(scores, "cost", () -> steps.cost(lagMs(original)));
-                    report(scores, upserts.verify(catalog, settings));
-                    score(scores, "each record once", () -> steps.verify(catalog, settings, indexes));
+                    report(scores, upserts.verify(catalog, settings, builtIn));
+                    score(scores, "each record once", () -> steps.verify(catalog, settings, indexes, builtIn));
                 }
             } finally {
                 cleanUp(admin, Map.of(copy, engine, keyed, keyedEngine));
@@ -179,6 +189,10 @@ public final class RehearseCommand implements Callable<Integer> {
         List<String> options =
                 new ArrayList<>(List.of("--topic", copy.topic(), "--bootstrap-server", bootstrap, "--http", http));
         client.file().ifPresent(file -> options.addAll(List.of("--command-config", file.toString())));
+        String url = copy.settings().get(TableKeys.SCHEMA_REGISTRY);
+        if (url != null) {
+            options.add("--schema-registry=" + url);
+        }
         return options;
     }
 

@@ -3,6 +3,7 @@ package io.freshet.cli.rehearse;
 
 import io.freshet.cli.table.ClusterIndexes;
 import io.freshet.common.FreshetException;
+import io.freshet.common.registry.RegistryTransport;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.table.IndexStatus;
@@ -79,8 +80,8 @@ final class UpsertRehearsal implements AutoCloseable {
         steps.awaitNow();
     }
 
-    Score verify(CatalogAddress catalog, Map<String, ?> client) {
-        return compared("verify", () -> steps.verify(catalog, client, indexes));
+    Score verify(CatalogAddress catalog, Map<String, ?> client, RegistryTransport builtIn) {
+        return compared("verify", () -> steps.verify(catalog, client, indexes, builtIn));
     }
 
     private String rebuildIndex() {

@@ -17,14 +17,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The built-in schema registry at a broker's HTTP listener, read with the permissions of the command's user. Thread-safe. */
-final class ClusterRegistry implements RegistryTransport {
+public final class ClusterRegistry implements RegistryTransport {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private final String address;
     private final HttpLogin login;
     private @Nullable HttpClient client;
 
-    ClusterRegistry(String address, HttpLogin login) {
+    public ClusterRegistry(String address, HttpLogin login) {
         this.address = address;
         this.login = login;
     }
