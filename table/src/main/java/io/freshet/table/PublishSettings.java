@@ -90,7 +90,7 @@ public record PublishSettings(
             throw new FreshetException(
                     ErrorKind.INVALID,
                     RowSettings.DELETES + " is " + wanted + ", but the table " + table + " deletes rows by " + found
-                            + ". Run freshet table convert --topic " + topic + " --deletes " + wanted
+                            + ". Run freshet table convert " + table.option(topic) + " --deletes " + wanted
                             + (newMapping == TypeMapping.V1 ? " after the upgrade of the cluster is complete" : "")
                             + ", or remove the setting");
         }

@@ -90,6 +90,9 @@ class UpsertTest {
             orders.settings.put("table.deletes", "positions");
             assertThatThrownBy(() -> orders.publish(warehouse))
                     .hasMessageContaining("Run freshet table convert --topic orders --deletes positions");
+            assertThatThrownBy(() -> PublishSettings.of("sales", PublishedTopic.NAME, orders.settings)
+                            .requireDeletesOf(orders.table(warehouse)))
+                    .hasMessageContaining("Run freshet table convert --table topics.orders --deletes positions");
         }
     }
 

@@ -108,7 +108,9 @@ public final class TableKeys {
                     STRING,
                     "none",
                     LOW,
-                    "The envelope that wraps the fields of a record: none or debezium.")
+                    "The envelope that wraps the fields of a record: none, connect (the rows of a Kafka Connect source"
+                            + " connector), debezium (change events) or debezium-unwrapped (rows that were extracted from change"
+                            + " events).")
             .define(
                     "table.partition.by",
                     STRING,

@@ -42,6 +42,11 @@ public record TableName(List<String> parts) {
         return new TableName(List.of(DEFAULT_NAMESPACE, topic.replace('.', '_')));
     }
 
+    /** The option that selects this table of the topic in the commands for which {@code --topic} means the default name. */
+    public String option(String topic) {
+        return equals(ofTopic(topic)) ? "--topic " + topic : "--table " + this;
+    }
+
     /** Where records go that do not fit into this table. */
     public TableName deadLetters() {
         List<String> names = new ArrayList<>(parts);

@@ -2,6 +2,7 @@
 package io.freshet.table.service;
 
 import io.freshet.common.table.TableReaders;
+import io.freshet.table.catalog.TableName;
 import io.freshet.table.index.DeleteMode;
 import io.freshet.table.rows.FileRows;
 import io.freshet.table.rows.KeyColumns;
@@ -28,7 +29,7 @@ final class ReaderSurvey {
     /** By location. Manifests never change, and the console polls. */
     private final Map<String, Set<DeleteKind>> manifests = new ConcurrentHashMap<>();
 
-    TableReaders of(Table table, String topic) {
+    TableReaders of(Table table, TableName name, String topic) {
         int version = TableUtil.formatVersion(table);
         Optional<DeleteKind> next = next(table, version);
         Set<DeleteKind> present = present(table, version);
@@ -43,7 +44,7 @@ final class ReaderSurvey {
                 EngineSupport.at(Level.UNKNOWN, version, all),
                 EngineSupport.at(Level.UNABLE, version, all),
                 next.isPresent() && all.contains(DeleteKind.EQUALITY)
-                        ? "bin/freshet table convert --topic " + topic
+                        ? "bin/freshet table convert " + name.option(topic)
                         : "");
     }
 

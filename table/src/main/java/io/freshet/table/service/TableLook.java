@@ -55,7 +55,7 @@ final class TableLook {
                         .orElse(0L),
                 wrong,
                 wrong.isEmpty() ? "" : rewriteCommand(topic, rows),
-                table.map(found -> readers.of(found, topic.topic())).orElse(null));
+                table.map(found -> readers.of(found, name, topic.topic())).orElse(null));
     }
 
     /** See {@link SchemaTrial}. */

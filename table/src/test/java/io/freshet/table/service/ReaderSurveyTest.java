@@ -24,16 +24,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReaderSurveyTest {
+    private static final TableName NAME = TableName.parse("topics.orders");
+
     private final ReaderSurvey survey = new ReaderSurvey();
 
     @TempDir
     Path folder;
 
     private static Table create(Warehouse warehouse, String mode) {
-        TableName name = TableName.parse("topics.orders");
         return warehouse.openOrCreate(
-                name,
-                PublishSettings.of("orders", name, Map.of("table.mode", mode)).newTable());
+                NAME,
+                PublishSettings.of("orders", NAME, Map.of("table.mode", mode)).newTable());
     }
 
     private static DeleteFile file(Table table, String name, FileMetadata.Builder kind) {
@@ -51,7 +52,7 @@ class ReaderSurveyTest {
     @Test
     void everyEngineReadsAnAppendTable() {
         try (Warehouse warehouse = Warehouse.create(folder)) {
-            TableReaders readers = survey.of(create(warehouse, "append"), "orders");
+            TableReaders readers = survey.of(create(warehouse, "append"), NAME, "orders");
             assertThat(readers.writes()).isEmpty();
             assertThat(readers.unable()).isEmpty();
             assertThat(readers.unknown()).isEmpty();
@@ -64,31 +65,33 @@ class ReaderSurveyTest {
         try (Warehouse warehouse = Warehouse.create(folder)) {
             Table table = create(warehouse, "upsert");
             table.updateProperties().remove(DeleteMode.PROPERTY).commit();
-            TableReaders keys = survey.of(table, "orders");
+            TableReaders keys = survey.of(table, NAME, "orders");
             assertThat(keys.contains()).isEmpty();
             assertThat(keys.writes()).isEqualTo("equality deletes");
             assertThat(keys.unable()).contains("PyIceberg", "Snowflake", "Databricks");
             assertThat(keys.convertCommand()).isEqualTo("bin/freshet table convert --topic orders");
+            assertThat(survey.of(table, NAME, "sales").convertCommand())
+                    .isEqualTo("bin/freshet table convert --table topics.orders");
 
             DeleteFile equality = file(table, "keys", deletes().ofEqualityDeletes(1));
             DeleteFile positions = file(table, "positions", deletes().ofPositionDeletes());
             table.newRowDelta().addDeletes(equality).addDeletes(positions).commit();
             table.updateProperties().set(DeleteMode.PROPERTY, "positions").commit();
-            TableReaders mixed = survey.of(table, "orders");
+            TableReaders mixed = survey.of(table, NAME, "orders");
             assertThat(mixed.contains()).containsExactly("equality deletes", "position deletes");
             assertThat(mixed.unable()).isEqualTo(keys.unable());
             assertThat(mixed.convertCommand()).isNotEmpty();
 
             table.newRowDelta().removeDeletes(equality).commit();
-            TableReaders converted = survey.of(table, "orders");
+            TableReaders converted = survey.of(table, NAME, "orders");
             assertThat(converted.unable()).containsExactly("Polars", "Databricks");
             assertThat(converted.convertCommand()).isEmpty();
 
             table.updateProperties().set(TableProperties.FORMAT_VERSION, "3").commit();
-            assertThat(survey.of(table, "orders").writes()).isEqualTo("deletion vectors");
-            assertThat(survey.of(table, "orders").unable()).containsExactly("Polars", "Databricks", "Athena");
+            assertThat(survey.of(table, NAME, "orders").writes()).isEqualTo("deletion vectors");
+            assertThat(survey.of(table, NAME, "orders").unable()).containsExactly("Polars", "Databricks", "Athena");
             table.newRowDelta().removeDeletes(positions).commit();
-            assertThat(survey.of(table, "orders").unable()).containsExactly("Athena");
+            assertThat(survey.of(table, NAME, "orders").unable()).containsExactly("Athena");
         }
     }
 
