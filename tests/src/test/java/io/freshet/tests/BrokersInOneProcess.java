@@ -135,6 +135,21 @@ public final class BrokersInOneProcess implements AutoCloseable {
         await().atMost(PATIENCE)
                 .ignoreException(ExecutionException.class) // from a broker that has not heard of the topic yet
                 .until(() -> leaders(name).size() == partitions);
+        awaitMetadata();
+    }
+
+    /** Waits until every running broker has the metadata that any of them has now, because a client may ask any broker next. */
+    void awaitMetadata() {
+        List<BrokerServer> servers = List.copyOf(running.values());
+        long newest = servers.stream()
+                .mapToLong(server -> server.image().offset())
+                .max()
+                .orElseThrow();
+        await("all brokers have the metadata")
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> servers.stream().allMatch(server -> server.image().offset() >= newest));
     }
 
     /** Who leads each partition; those without a leader are left out. */

@@ -40,13 +40,16 @@ class ClusterCommandsIT {
 
     @Test
     void brokersAreListedDrainedAndGivenPartitions() throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, Map.of())) {
+        // Balancing would spread the partitions a few seconds after the start.
+        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, Map.of("balance.enabled", "false"))) {
             bootstrap = brokers.bootstrap();
             brokers.createTopic("t", 4, 1);
             assertThat(run(0, "list")).containsPattern("1 +localhost:\\d+ +- +serving +4 +0 +0");
             assertThat(run(0, "move", "t:1", "2")).contains("Broker 2 leads t-1");
+            brokers.awaitMetadata();
             assertThat(brokers.leaders("t")).isEqualTo(Map.of(0, 1, 1, 2, 2, 1, 3, 1));
             assertThat(run(0, "drain", "1")).contains("Broker 1 leads no partitions");
+            brokers.awaitMetadata();
             assertThat(brokers.leaders("t").values()).doesNotContain(1);
             assertThat(run(0, "list")).containsPattern("1 +localhost:\\d+ +- +draining +0 +0 +0");
             run(0, "drain", "1", "--cancel");

@@ -121,10 +121,11 @@ class ClusterTablesIT {
         await().atMost(PATIENCE)
                 .until(() -> state("pictures").path("status").asText().equals("paused"));
         assertThat(state("pictures").get("reason").asText()).contains("table.errors=table");
-        assertThat(server.text("/metrics"))
-                .contains(
-                        "freshet_table_paused{topic=\"pictures\"} 1.0",
-                        "freshet_table_stalled{topic=\"pictures\"} 0.0");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(server.text("/metrics"))
+                        .contains(
+                                "freshet_table_paused{topic=\"pictures\"} 1.0",
+                                "freshet_table_stalled{topic=\"pictures\"} 0.0"));
 
         write("orders", 500, "Grüße".getBytes(StandardCharsets.UTF_8));
         awaitRows("orders", 500);

@@ -4,6 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -31,11 +32,7 @@ final class Directories {
      * Files that vanish meanwhile are left out.
      */
     static void copyAlive(Path from, Path to) throws IOException {
-        List<Path> all;
-        try (Stream<Path> found = Files.walk(from)) {
-            all = found.toList();
-        }
-        for (Path path : all) {
+        for (Path path : walkAlive(from)) {
             Path target = to.resolve(from.relativize(path).toString());
             try {
                 if (Files.isDirectory(path)) {
@@ -45,6 +42,19 @@ final class Directories {
                 }
             } catch (NoSuchFileException e) {
                 assertThat(path).as("a file that its server has deleted").doesNotExist();
+            }
+        }
+    }
+
+    /** Lists a directory and everything below it while its server runs. {@link Files#walk} fails if an entry vanishes, so it is retried. */
+    static List<Path> walkAlive(Path directory) throws IOException {
+        while (true) {
+            try (Stream<Path> found = Files.walk(directory)) {
+                return found.toList();
+            } catch (UncheckedIOException e) {
+                if (!(e.getCause() instanceof NoSuchFileException)) {
+                    throw e;
+                }
             }
         }
     }

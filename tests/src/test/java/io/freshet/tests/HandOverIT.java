@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -20,12 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Partitions move between whole brokers while clients use them. */
 @Timeout(240)
 class HandOverIT {
+    /** Only the test moves partitions. */
+    private static final Map<String, String> NO_BALANCING = Map.of("balance.enabled", "false");
+
     @TempDir
     Path temp;
 
     @Test
     void clientsSeeNothingOfAMoveEachSecond() throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, Map.of())) {
+        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, NO_BALANCING)) {
             brokers.createTopic("t", 6, 1);
             try (MovedTraffic traffic = new MovedTraffic(brokers.bootstrap(), "t", 6)) {
                 traffic.run(Duration.ofSeconds(4));
@@ -49,10 +53,15 @@ class HandOverIT {
 
     @Test
     void aGroupGoesOnWhileItsCoordinatorMoves() throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, Map.of())) {
+        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 3, NO_BALANCING)) {
             brokers.createTopic("t", 3, 1);
             try (MovedTraffic traffic = new MovedTraffic(brokers.bootstrap(), "t", 3)) {
                 traffic.run(Duration.ofSeconds(2));
+                await("the consumer has caused the offsets topic to be created")
+                        .atMost(Duration.ofSeconds(60))
+                        .ignoreException(ExecutionException.class)
+                        .until(() -> brokers.leaders("__consumer_offsets").size() == 3);
+                brokers.awaitMetadata();
                 for (int round = 0; round < 6; round++) {
                     for (int partition = 0; partition < 3; partition++) {
                         int target = brokers.leader("__consumer_offsets", partition) % 3 + 1;
@@ -83,7 +92,7 @@ class HandOverIT {
 
     @Test
     void aBrokerThatStopsHandsAllOverFirst() throws Exception {
-        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 4, Map.of())) {
+        try (BrokersInOneProcess brokers = new BrokersInOneProcess(temp, 4, NO_BALANCING)) {
             brokers.createTopic("t", 6, 4);
             try (MovedTraffic traffic = new MovedTraffic(brokers.bootstrap(), "t", 6)) {
                 traffic.run(Duration.ofSeconds(4));
@@ -95,6 +104,7 @@ class HandOverIT {
                     traffic.run(Duration.ofMillis(20));
                 }
                 long stopMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
+                brokers.awaitMetadata();
                 assertThat(brokers.leaders("t").values()).hasSize(6).doesNotContain(4);
                 traffic.run(Duration.ofSeconds(5));
                 MovedTraffic.Latencies stopped = traffic.latencies();
@@ -104,7 +114,8 @@ class HandOverIT {
                 traffic.finish();
                 System.out.println("a stop in " + stopMs + " ms: calm " + calm + ", stopping " + stopped);
                 assertThat(traffic.problems()).isEmpty();
-                assertThat(brokers.leaders("t")).containsEntry(0, 4);
+                await().atMost(Duration.ofSeconds(20))
+                        .untilAsserted(() -> assertThat(brokers.leaders("t")).containsEntry(0, 4));
             }
         }
     }

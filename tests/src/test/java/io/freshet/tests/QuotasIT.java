@@ -99,12 +99,14 @@ class QuotasIT {
     void aClientThatIgnoresItsPauseIsNotReadUntilThen() throws Exception {
         limitProducers("direct");
         try (DirectConnection connection = new DirectConnection(server.bootstrap(), Duration.ofSeconds(60))) {
-            ProduceResponseData first = (ProduceResponseData) connection.ask(ApiKeys.PRODUCE, (short) 12, produce());
-            long answeredNanos = System.nanoTime();
+            ProduceRequestData request = produce();
+            // The pause begins before the response is sent, and this thread may see the response much later.
+            long sentNanos = System.nanoTime();
+            ProduceResponseData first = (ProduceResponseData) connection.ask(ApiKeys.PRODUCE, (short) 12, request);
             connection.ask(ApiKeys.PRODUCE, (short) 12, produce());
-            long waitedMs = Duration.ofNanos(System.nanoTime() - answeredNanos).toMillis();
+            long waitedMs = Duration.ofNanos(System.nanoTime() - sentNanos).toMillis();
             assertThat(first.throttleTimeMs()).isPositive();
-            assertThat(waitedMs).isGreaterThanOrEqualTo(first.throttleTimeMs() - 50L);
+            assertThat(waitedMs).isGreaterThanOrEqualTo(first.throttleTimeMs());
         }
     }
 

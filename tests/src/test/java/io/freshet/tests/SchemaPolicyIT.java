@@ -99,12 +99,13 @@ class SchemaPolicyIT {
     }
 
     private List<String> produce(String topic, byte[]... values) throws Exception {
-        Map<String, Object> inOneBatch = Map.of("linger.ms", 200, "compression.type", "lz4");
+        Map<String, Object> inOneBatch = Map.of("linger.ms", 60_000, "compression.type", "lz4");
         try (KafkaProducer<byte[], byte[]> producer = new Clients(server.bootstrap()).producer(inOneBatch)) {
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             for (byte[] value : values) {
                 sent.add(producer.send(new ProducerRecord<>(topic, 0, null, value)));
             }
+            producer.flush();
             List<String> answers = new ArrayList<>();
             for (Future<RecordMetadata> one : sent) {
                 try {

@@ -135,6 +135,8 @@ class ShareGroupIT {
                     var other = consumer(server)) {
                 await().atMost(PATIENCE)
                         .until(() -> sleeper.poll(Duration.ofMillis(200)).count() == 1);
+                // Only the sleeper's lock is short; the other member's must last until it has acknowledged.
+                configure(admin, "share.record.lock.duration.ms", "30000");
                 await().atMost(PATIENCE)
                         .until(() ->
                                 take(other, record -> AcknowledgeType.ACCEPT).contains("job-0"));

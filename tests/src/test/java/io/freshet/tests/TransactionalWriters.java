@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -147,17 +149,28 @@ final class TransactionalWriters implements AutoCloseable {
                 }
                 unknown += transaction.getValue() == Outcome.UNKNOWN ? 1 : 0;
             }
-            OffsetAndMetadata offset = admin.listConsumerGroupOffsets(transactionalId(writer.id))
-                    .partitionsToOffsetAndMetadata()
-                    .get()
-                    .get(partitions.get(0));
-            assertThat(offset.offset())
+            assertThat(stableOffset(admin, transactionalId(writer.id)))
                     .as("offset that writer %d committed with its last transaction", writer.id)
                     .isEqualTo(lastSeen);
         }
         System.out.printf(
                 "%d transactions read on all partitions, %d with an outcome that their producer does not know%n",
                 read.size(), unknown);
+    }
+
+    /** The marker of the offsets topic can be written after those of the data partitions. Until then, a stable read omits the offset. */
+    private long stableOffset(Admin admin, String group) {
+        var stable = new ListConsumerGroupOffsetsOptions().requireStable(true);
+        return Awaitility.await("the offset of " + group + " is stable")
+                .atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> admin.listConsumerGroupOffsets(group, stable)
+                                .partitionsToOffsetAndMetadata()
+                                .get()
+                                .get(partitions.get(0)),
+                        Objects::nonNull)
+                .offset();
     }
 
     /** One producer after the other with the same transactional id. */

@@ -177,15 +177,32 @@ class TransactionsIT {
             Awaitility.await()
                     .untilAsserted(() -> assertThat(admin.listConsumerGroupOffsets("g")
                                     .partitionsToOffsetAndMetadata()
-                                    .get()
-                                    .get(partition)
-                                    .offset())
-                            .isEqualTo(7));
+                                    .get())
+                            .hasEntrySatisfying(
+                                    partition,
+                                    committed -> assertThat(committed.offset()).isEqualTo(7)));
         }
     }
 
     @Test
     void aTransactionThatTakesTooLongIsAbortedAndOperatorsSeeIt() throws Exception {
+        // With the default timeout, the transaction is still open when it is described.
+        try (KafkaProducer<byte[], byte[]> producer = producer("open");
+                Admin admin = clients.admin()) {
+            producer.beginTransaction();
+            send(producer, "never");
+            producer.flush();
+            TransactionDescription ongoing = admin.describeTransactions(List.of("open"))
+                    .description("open")
+                    .get();
+            assertThat(ongoing.state()).isEqualTo(TransactionState.ONGOING);
+            assertThat(ongoing.topicPartitions()).hasSize(PARTITIONS);
+            assertThat(admin.listTransactions().all().get())
+                    .extracting(TransactionListing::transactionalId)
+                    .containsExactly("open");
+            producer.abortTransaction();
+        }
+
         try (KafkaProducer<byte[], byte[]> producer =
                         clients.producer(Map.of("transactional.id", "slow", "transaction.timeout.ms", "1500"));
                 Admin admin = clients.admin()) {
@@ -193,14 +210,6 @@ class TransactionsIT {
             producer.beginTransaction();
             send(producer, "never");
             producer.flush();
-            TransactionDescription ongoing = admin.describeTransactions(List.of("slow"))
-                    .description("slow")
-                    .get();
-            assertThat(ongoing.state()).isEqualTo(TransactionState.ONGOING);
-            assertThat(ongoing.topicPartitions()).hasSize(PARTITIONS);
-            assertThat(admin.listTransactions().all().get())
-                    .extracting(TransactionListing::transactionalId)
-                    .containsExactly("slow");
             Awaitility.await()
                     .atMost(Duration.ofSeconds(20))
                     .until(() -> admin.describeTransactions(List.of("slow"))

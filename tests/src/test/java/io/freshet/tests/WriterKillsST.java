@@ -13,7 +13,6 @@ import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.upkeep.Upkeep;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -173,10 +172,9 @@ class WriterKillsST {
         long added = Stream.concat(snapshots(ORDERS).stream(), snapshots(ORDERS.deadLetters()).stream())
                 .mapToLong(snapshot -> Long.parseLong(snapshot.summary().getOrDefault("added-data-files", "0")))
                 .sum();
-        try (Stream<Path> files = Files.walk(folder.resolve("data"))) {
-            assertThat(files.filter(file -> file.toString().endsWith(".parquet"))
-                            .count())
-                    .isEqualTo(added);
-        }
+        assertThat(Directories.walkAlive(folder.resolve("data")).stream()
+                        .filter(file -> file.toString().endsWith(".parquet"))
+                        .count())
+                .isEqualTo(added);
     }
 }

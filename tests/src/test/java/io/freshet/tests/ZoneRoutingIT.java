@@ -212,7 +212,7 @@ class ZoneRoutingIT {
                         new ResourcePattern(ResourceType.TOPIC, "guarded", PatternType.LITERAL),
                         new AccessControlEntry("User:guest", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW))))
                 .all());
-        awaitMetadata();
+        cluster.awaitMetadata();
         Map<String, Object> guest = new HashMap<>(login("guest"));
         guest.putAll(IN_B);
         guest.put("enable.idempotence", false);
@@ -241,7 +241,7 @@ class ZoneRoutingIT {
                                 new ClientQuotaAlteration.Op("producer_byte_rate", 2_900.0),
                                 new ClientQuotaAlteration.Op("consumer_byte_rate", 2_900.0)))))
                 .all());
-        awaitMetadata();
+        cluster.awaitMetadata();
         Map<String, Object> slow = new HashMap<>(login("slow"));
         slow.putAll(IN_B);
         try (var producer = producer(slow);
@@ -325,7 +325,7 @@ class ZoneRoutingIT {
         get(cluster.admin
                 .createTopics(List.of(new NewTopic(name, Map.of(0, List.of(1), 1, List.of(2), 2, List.of(3)))))
                 .all());
-        awaitMetadata();
+        cluster.awaitMetadata();
         return partitions(name);
     }
 
@@ -344,16 +344,7 @@ class ZoneRoutingIT {
         get(cluster.admin
                 .incrementalAlterConfigs(Map.of(resource, List.of(change)))
                 .all());
-        awaitMetadata();
-    }
-
-    private void awaitMetadata() {
-        long newest = BROKERS.stream()
-                .mapToLong(id -> cluster.server(id).image().offset())
-                .max()
-                .orElseThrow();
-        soon().until(() ->
-                BROKERS.stream().allMatch(id -> cluster.server(id).image().offset() >= newest));
+        cluster.awaitMetadata();
     }
 
     private static List<Long> offsets(

@@ -24,6 +24,7 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.VoterNotFoundException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,10 +127,12 @@ class ControllerMembershipIT {
         controllers.awaitEverywhere(done);
         add(2);
         add(3);
-        controllers.stop(controllers.leader());
+
+        int leader = controllers.leader();
+        controllers.stop(leader);
         done.addAll(commit(11, 20));
         controllers.awaitEverywhere(done);
-        controllers.start(1);
+        controllers.start(leader);
         remove(2);
         controllers.stop(2);
         done.addAll(commit(21, 30));
@@ -227,7 +230,8 @@ class ControllerMembershipIT {
                         .get(30, TimeUnit.SECONDS);
                 return true;
             } catch (ExecutionException e) {
-                return false;
+                // An earlier attempt can have been committed although it failed.
+                return e.getCause() instanceof VoterNotFoundException;
             }
         });
     }

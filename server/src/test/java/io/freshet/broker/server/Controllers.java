@@ -31,6 +31,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -71,10 +72,18 @@ final class Controllers implements AutoCloseable {
         start(id);
     }
 
-    /** Gives node {@code id} a free port. */
+    /** Gives node {@code id} a free port. The system can offer a port again that was assigned to a node that does not listen yet. */
     private void assign(int id) {
+        int port = Stream.generate(Controllers::freePort)
+                .filter(free -> places.values().stream().noneMatch(voter -> voter.controllerPort() == free))
+                .findFirst()
+                .orElseThrow();
+        places.put(id, new Voter(id, Uuid.randomUuid(), "127.0.0.1", port));
+    }
+
+    private static int freePort() {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            places.put(id, new Voter(id, Uuid.randomUuid(), "127.0.0.1", free.getLocalPort()));
+            return free.getLocalPort();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -134,8 +143,9 @@ final class Controllers implements AutoCloseable {
 
     /** The node that leads, once one does. */
     int leader() {
-        await().atMost(PATIENCE).until(() -> leaderNow().isPresent());
-        return leaderNow().orElseThrow();
+        return await().atMost(PATIENCE)
+                .until(this::leaderNow, Optional::isPresent)
+                .orElseThrow();
     }
 
     private Optional<Integer> leaderNow() {
