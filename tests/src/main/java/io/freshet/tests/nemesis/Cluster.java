@@ -96,11 +96,11 @@ public final class Cluster implements AutoCloseable {
             return network.map(each -> each.hosts(id)).orElse(FleetNode.Hosts.LOCAL);
         }
 
-        private List<String> launcher(int id) {
-            List<String> command =
-                    new ArrayList<>(network.map(each -> each.launcher(id)).orElse(List.of()));
-            command.add(distribution.resolve("bin/freshet").toString());
-            return command;
+        private NodeProcess process(FleetNode node, Path installed) throws IOException {
+            List<String> command = new ArrayList<>(
+                    network.map(each -> each.launcher(node.id())).orElse(List.of()));
+            command.add(installed.resolve("bin/freshet").toString());
+            return new NodeProcess(node, command, environmentOf(node.id()));
         }
 
         private Map<String, String> environmentOf(int id) throws IOException {
@@ -174,12 +174,28 @@ public final class Cluster implements AutoCloseable {
         return start(plan, fleet, Set.of());
     }
 
+    /** Formats a metadata directory, given the arguments of {@code kafka-storage.sh}. */
+    @FunctionalInterface
+    public interface Formatter {
+        void format(List<String> arguments) throws IOException, InterruptedException;
+    }
+
+    /** The same as {@link #start(Plan)}, for the distribution of another release, which formats the nodes itself. */
+    public static Cluster startFormattedBy(Formatter formatter, Plan plan) throws IOException, InterruptedException {
+        return start(plan, plan.fleet(), Set.of(), formatter);
+    }
+
     private static Cluster start(Plan plan, Fleet fleet, Set<Integer> controllers)
+            throws IOException, InterruptedException {
+        return start(plan, fleet, controllers, KafkaStorage::run);
+    }
+
+    private static Cluster start(Plan plan, Fleet fleet, Set<Integer> controllers, Formatter formatter)
             throws IOException, InterruptedException {
         List<NodeProcess> nodes = new ArrayList<>();
         for (FleetNode node : fleet.nodes()) {
-            KafkaStorage.run(fleet.formatArguments(node));
-            nodes.add(new NodeProcess(node, plan.launcher(node.id()), plan.environmentOf(node.id())));
+            formatter.format(fleet.formatArguments(node));
+            nodes.add(plan.process(node, plan.distribution()));
         }
         Cluster cluster = new Cluster(plan, nodes, controllers);
         try {
@@ -270,6 +286,11 @@ public final class Cluster implements AutoCloseable {
         node(id).start();
         wanted.add(id);
         starts.put(id, 1);
+    }
+
+    /** Selects the distribution for the next starts of a node. */
+    public void install(int id, Path distribution) throws IOException {
+        nodes.set(id - 1, plan.process(node(id).node(), distribution));
     }
 
     /** kill -9, and waits for the end, which takes its time on a busy machine. */

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.freshet.tests.nemesis.Cluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidUpdateVersionException;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows {@code docs/operations/upgrade.md} from the last release on three voters and a broker, while clients write, commit
+ * transactions and feed a table. Brokers of each version are killed while all others run the other version.
+ */
+@Slow.Cluster
+@LongRun
+@RunsAlone
+@NullMarked
+class RollingUpgradeST {
+    private static final String RELEASED_COMMIT = "e6ab8356";
+    /** The version in the POM of that commit, which is release 0.2.0. */
+    private static final String RELEASED_VERSION = "0.1.0-SNAPSHOT";
+
+    private static final String FEATURE = "freshet.version";
+    private static final short NEW_LEVEL = 4;
+
+    private static final int NODES = 4;
+
+    private static final Map<String, String> SETTINGS = Map.of(
+            "broker.session.timeout.ms", "6000", // five JVMs share the cores
+            "controller.quorum.fetch.timeout.ms", "4000",
+            "offsets.topic.num.partitions", "4",
+            "transaction.state.log.num.partitions", "4",
+            "group.initial.rebalance.delay.ms", "0",
+            "transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000",
+            "table.writer.process", "false");
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    @Test
+    void upgradesRollsBackAndEnablesTheExpressWal() throws Exception {
+        ReleasedBuild released = ReleasedBuild.of(RELEASED_COMMIT, RELEASED_VERSION);
+        Cluster.Plan plan = new Cluster.Plan(
+                released.distribution(),
+                directory.resolve("cluster"),
+                NODES,
+                SETTINGS,
+                Map.of("KAFKA_JVM_PERFORMANCE_OPTS", "-XX:TieredStopAtLevel=1"));
+        try (Cluster cluster = Cluster.startFormattedBy(released::format, plan);
+                LoadedCluster loaded = LoadedCluster.start(cluster, directory.resolve("history.jsonl"))) {
+            loaded.awaitProgress("started the released version");
+            loaded.awaitTable();
+
+            upgradeAndRollBackOneNode(cluster, loaded, released.distribution());
+            upgradeAllNodes(cluster, loaded);
+            enableExpressWal(cluster, loaded);
+
+            loaded.awaitTable();
+            loaded.finishAndVerify();
+        }
+    }
+
+    private static void upgradeAndRollBackOneNode(Cluster cluster, LoadedCluster loaded, Path released)
+            throws Exception {
+        loaded.replace(1, FreshetProcess.distribution());
+        loaded.killAndRestart(1);
+
+        // An upgraded broker serves after its lease has expired, so it must notice the fence of a released one.
+        loaded.awaitLeadership(1);
+        cluster.pause(1);
+        loaded.awaitProgress("paused node 1");
+        cluster.resume(1);
+        cluster.awaitReady();
+        loaded.awaitProgress("resumed node 1");
+
+        loaded.awaitLeadership(1);
+        loaded.replace(1, released);
+    }
+
+    private static void upgradeAllNodes(Cluster cluster, LoadedCluster loaded) throws Exception {
+        for (int id : cluster.voters()) {
+            loaded.replace(id, FreshetProcess.distribution());
+        }
+        assertThatThrownBy(() -> raiseLevel(cluster)).hasCauseInstanceOf(InvalidUpdateVersionException.class);
+        loaded.killAndRestart(NODES);
+        loaded.replace(NODES, FreshetProcess.distribution());
+        raiseLevel(cluster);
+        loaded.awaitProgress("raised " + FEATURE);
+    }
+
+    private void enableExpressWal(Cluster cluster, LoadedCluster loaded) throws Exception {
+        List<String> stores = new ArrayList<>();
+        for (String name : List.of("express-a", "express-b", "express-c")) {
+            stores.add(Files.createDirectory(directory.resolve(name)).toUri().toString());
+        }
+        String settings = "\nwal.lanes=s3,express\nwal.express.puts.per.second=10\nwal.express.uris="
+                + String.join(",", stores) + "\n";
+        for (int id : cluster.ids()) {
+            Files.writeString(cluster.propertiesFile(id), settings, StandardOpenOption.APPEND);
+            loaded.replace(id, FreshetProcess.distribution());
+        }
+        try (Admin admin = new Clients(cluster.bootstrap()).admin()) {
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.TOPIC, LoadedCluster.CHECKED_TOPIC),
+                            List.of(new AlterConfigOp(
+                                    new ConfigEntry("wal.lane", "express"), AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+        }
+        loaded.awaitProgress("selected the express WAL");
+        loaded.killAndRestart(NODES);
+        StringBuilder logs = new StringBuilder();
+        for (int id : cluster.voters()) {
+            logs.append(cluster.log(id));
+        }
+        assertThat(logs).contains("Ended the express WAL");
+    }
+
+    private static void raiseLevel(Cluster cluster) throws Exception {
+        try (Admin admin = new Clients(cluster.bootstrap()).admin()) {
+            admin.updateFeatures(
+                            Map.of(FEATURE, new FeatureUpdate(NEW_LEVEL, FeatureUpdate.UpgradeType.UPGRADE)),
+                            new UpdateFeaturesOptions())
+                    .all()
+                    .get();
+        }
+    }
+}
