@@ -66,7 +66,7 @@
             <configuration>
               <excludedGroups>!simulated</excludedGroups>
               <forkCount>${test.forks}</forkCount>
-              <argLine>@{jacoco.agent} ${test.jvm.args} -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:hashCode=2</argLine>
+              <argLine>@{jacoco.agent} ${test.jvm.args} ${test.jit} -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:hashCode=2</argLine>
             </configuration>
           </execution>
         </executions>
