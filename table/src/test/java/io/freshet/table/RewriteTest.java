@@ -4,155 +4,23 @@ package io.freshet.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.common.runtime.Randomness;
 import io.freshet.common.table.WrongColumn;
-import io.freshet.table.catalog.TableName;
-import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.commit.Claim;
 import io.freshet.table.formats.TypeMapping;
-import io.freshet.table.repair.LogPoint;
 import io.freshet.table.repair.Rewrite;
-import io.freshet.table.repair.TableRepair;
 import io.freshet.table.retype.WrongColumns;
-import io.freshet.table.rows.RowPlace;
 import io.freshet.table.upkeep.Upkeep;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDate;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.IcebergGenerics;
-import org.apache.iceberg.data.Record;
 import org.apache.iceberg.expressions.Expressions;
-import org.apache.iceberg.io.CloseableIterable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rewrites tables of the first type mapping, whose records are Debezium's JSON. */
-class RewriteTest {
-    private static final TableName NAME = PublishedTopic.NAME;
-    private static final Rewrite.Accepted NOTHING = new Rewrite.Accepted(false, false, false);
-    private static final List<WrongColumn> WRONG = List.of(
-            new WrongColumn("at", "long", "timestamp"),
-            new WrongColumn("born", "long", "date"),
-            new WrongColumn("price", "string", "decimal(10, 2)"));
-    private static final String ROW = """
-            {"type":"struct","optional":true,"field":"%s","fields":[{"type":"int64","field":"id"},
-            {"type":"int32","name":"io.debezium.time.Date","optional":true,"field":"born"},
-            {"type":"int64","name":"io.debezium.time.MicroTimestamp","optional":true,"field":"at"},
-            {"type":"bytes","name":"org.apache.kafka.connect.data.Decimal","optional":true,"field":"price",
-             "parameters":{"scale":"2","connect.decimal.precision":"10"}}]}""";
-
-    @TempDir
-    Path directory;
-
-    private final PublishedTopic orders = new PublishedTopic("raw", "json");
-    private Warehouse warehouse;
-
-    @BeforeEach
-    void open() {
-        warehouse = Warehouse.create(directory);
-        orders.settings.put("table.envelope", "debezium");
-    }
-
-    @AfterEach
-    void close() {
-        warehouse.close();
-    }
-
-    private void upsertBy(String column) {
-        orders.settings.put("table.mode", "upsert");
-        orders.settings.put("table.key.columns", column);
-    }
-
-    private void event(String operation, String row) {
-        orders.topic.add(0, (String) null, """
-                {"schema":{"type":"struct","fields":[%s,%s,{"type":"string","field":"op"}]},
-                 "payload":{"%s":%s,"op":"%s"}}""".formatted(
-                        ROW.formatted("before"),
-                        ROW.formatted("after"),
-                        operation.equals("d") ? "before" : "after",
-                        row,
-                        operation));
-    }
-
-    private void write(int id, int days) {
-        event("c", "{\"id\":" + id + ",\"born\":" + (20_000 + days) + ",\"at\":1767348000000001,\"price\":\"B88=\"}");
-    }
-
-    private static String right(int offset, int id, int days) {
-        return offset + ": " + id + " " + LocalDate.ofEpochDay(20_000 + days) + " 2026-01-02T10:00:00.000001 19.99";
-    }
-
-    private static String old(int offset, int id, int days) {
-        return offset + ": " + id + " " + (20_000 + days) + " 1767348000000001 B88=";
-    }
-
-    private PublishSettings settings() {
-        return PublishSettings.of("orders", NAME, orders.settings)
-                .endingWhenCaughtUp(true)
-                .creatingWith(TypeMapping.V1);
-    }
-
-    private void publish() {
-        Tables.publish(warehouse, orders.topic.open(), settings(), () -> false, commit -> {});
-    }
-
-    private Rewrite command() {
-        return new Rewrite(warehouse, "orders", NAME, orders.settings, Randomness.secure());
-    }
-
-    private Rewrite.Done rewrite(Rewrite.Accepted accepted) {
-        return command()
-                .run(orders.topic.open(), accepted, () -> false, message -> {})
-                .orElseThrow();
-    }
-
-    private Table table() {
-        return warehouse.open(NAME);
-    }
-
-    private List<WrongColumn> wrongColumns() {
-        return WrongColumns.of(table(), settings().rows());
-    }
-
-    private List<String> rows() throws IOException {
-        return rows(IcebergGenerics.read(table()));
-    }
-
-    private static List<String> rows(IcebergGenerics.ScanBuilder scan) throws IOException {
-        Map<Long, String> rows = new TreeMap<>();
-        try (CloseableIterable<Record> all = scan.build()) {
-            for (Record row : all) {
-                long offset = RowPlace.of(row).offset();
-                String text = offset + ": " + row.getField("id") + " " + row.getField("born") + " " + row.getField("at")
-                        + " " + row.getField("price");
-                assertThat(rows.put(offset, text)).isNull();
-            }
-        }
-        return List.copyOf(rows.values());
-    }
-
-    private void assertValid() {
-        assertThat(orders.check(warehouse).findings()).isEmpty();
-    }
-
-    private long countFiles(String suffix) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(file -> file.toString().endsWith(suffix)).count();
-        }
-    }
-
+/** The columns, rows and files of a table after a rewrite. */
+class RewriteTest extends RewriteFixture {
     @Test
     void wrongColumnsAreReportedAndReplacedAndDeletedRecordsKeepTheirRows() throws IOException {
         for (int i = 0; i < 4; i++) {
@@ -218,24 +86,6 @@ class RewriteTest {
         write(1, 9);
         publish();
         assertThat(rows()).containsExactly(right(3, 2, 5), right(5, 1, 9));
-        assertValid();
-    }
-
-    @Test
-    void rowsWhoseKeyCannotBeConvertedAreDiscardedOnlyWithConfirmation() throws IOException {
-        upsertBy("at");
-        write(1, 0);
-        event("c", "{\"id\":2,\"born\":20000,\"at\":0,\"price\":\"B88=\"}");
-        publish();
-        orders.topic.deleteBefore(0, 1);
-
-        assertThatThrownBy(() -> rewrite(NOTHING)).hasMessageContaining("--accept-loss");
-        assertThat(rows()).contains(old(0, 1, 0));
-        assertThat(countFiles(".parquet")).isOne();
-
-        assertThat(rewrite(new Rewrite.Accepted(false, true, false)).discardedRows())
-                .isOne();
-        assertThat(rows()).containsExactly("1: 2 2024-10-04 1970-01-01T00:00 19.99");
         assertValid();
     }
 
@@ -461,28 +311,6 @@ class RewriteTest {
     }
 
     @Test
-    void outdatedRowsFromAnotherPartitionReturnOnlyWithConfirmation() throws IOException {
-        upsertBy("id");
-        orders.settings.remove("table.envelope");
-        orders.topic.createPartition(1);
-        for (int partition = 0; partition < 2; partition++) {
-            orders.topic.add(partition, (String) null, "{\"id\":" + partition + ",\"n\":1}");
-        }
-        orders.publish(warehouse);
-        for (int partition = 0; partition < 2; partition++) {
-            orders.topic.add(1 - partition, (String) null, "{\"id\":" + partition + ",\"n\":2}");
-        }
-        orders.publish(warehouse);
-        orders.topic.deleteBefore(1, 2);
-        List<String> before = orders.rows(warehouse);
-
-        assertThatThrownBy(() -> rewrite(NOTHING)).hasMessageContaining("1 rows that were already replaced");
-
-        assertThat(orders.rows(warehouse)).isEqualTo(before).hasSize(2).allMatch(row -> row.contains("n=2"));
-        assertThat(rewrite(new Rewrite.Accepted(false, true, false)).rows()).isEqualTo(2);
-    }
-
-    @Test
     void keptRowsAreConvertedFromSecondsAndKeepTheirExactValues() throws IOException {
         orders.settings.remove("table.envelope");
         orders.topic.add(0, (String) null, "{\"at\":1767348000,\"tags\":[]}");
@@ -529,46 +357,5 @@ class RewriteTest {
                         row -> assertThat(row).contains("day=1970-01-03", "n=2"),
                         row -> assertThat(row).contains("day=1970-01-02", "n=3"));
         assertValid();
-    }
-
-    @Test
-    void aRewriteNeedsARecordAndConfirmationForSkippedOffsets() {
-        write(1, 0);
-        publish();
-        write(2, 0);
-        new TableRepair(warehouse, settings(), Randomness.secure())
-                .seek()
-                .run(orders.topic.open(), LogPoint.parse("latest"));
-        assertThatThrownBy(() -> rewrite(NOTHING)).hasMessageContaining("--include-skipped");
-
-        orders.topic.deleteBefore(0, 2);
-        assertThatThrownBy(() -> rewrite(new Rewrite.Accepted(false, false, true)))
-                .hasMessageContaining("no valid published record");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aTableThatSkipsBadRecordsNeedsConfirmationOnlyIfSkippedRecordsBecomeRows(boolean isUpsert) throws IOException {
-        orders.settings.put("table.errors", "skip");
-        if (isUpsert) {
-            upsertBy("id");
-        }
-        write(1, 0);
-        write(1, 1);
-        orders.topic.add(0, (String) null, "{torn");
-        publish();
-        rewrite(NOTHING);
-        List<String> before = rows();
-
-        write(2, 0);
-        new TableRepair(warehouse, settings(), Randomness.secure())
-                .seek()
-                .run(orders.topic.open(), LogPoint.parse("latest"));
-        orders.topic.deleteBefore(0, 1);
-        assertThatThrownBy(() -> rewrite(NOTHING)).hasMessageContaining("--include-skipped");
-        assertThat(rows()).isEqualTo(before);
-
-        rewrite(new Rewrite.Accepted(false, false, true));
-        assertThat(rows()).hasSize(before.size() + 1).contains(right(3, 2, 0));
     }
 }
