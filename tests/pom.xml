@@ -99,6 +99,8 @@
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <excludedGroups>!alone</excludedGroups>
+              <!-- Netty reports leaks for the whole JVM, including the payloads of a slot whose request outlives its server. -->
+              <reuseForks>false</reuseForks>
               <!-- These classes assert time bounds and run heavy loads, so servers keep the JIT compilers of a release. -->
               <argLine>@{jacoco.agent} ${test.jvm.args}</argLine>
               <environmentVariables><FRESHET_TOOL_TIER>1</FRESHET_TOOL_TIER></environmentVariables>
