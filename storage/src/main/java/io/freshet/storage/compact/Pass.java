@@ -103,7 +103,9 @@ final class Pass {
                 SegmentGroup group = firstGroup(selected, stream.stream().maxSpanMs(), isQuarantined);
                 StreamSegment first = selected.get(0);
                 boolean isWorthCopying = group.inputs().size() > 1
-                        || (movesSingleSegments && first.sizeBytes() < shape.ownObjectBytes());
+                        || (movesSingleSegments
+                                && first.sizeBytes() < shape.ownObjectBytes()
+                                && objectIds.contains(first.objectId()));
                 if (isWorthCopying && !isQuarantined.test(first.objectId())) {
                     return new Merge(stream, run, group);
                 }

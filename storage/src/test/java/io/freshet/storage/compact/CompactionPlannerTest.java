@@ -139,6 +139,24 @@ class CompactionPlannerTest {
     }
 
     @Test
+    void reclaimingCopiesASegmentThatCannotBeMergedOnlyOnce() {
+        PlannedBroker broker = new PlannedBroker(2);
+        broker.maxSpanMs = 0;
+        for (int i = 0; i < 7; i++) {
+            broker.upload(stream -> stream == 0 ? KIB : 4 * KIB);
+        }
+        broker.upload(stream -> stream == 0 ? 64 * MIB : 0);
+        broker.compact();
+        broker.replace(new Rewrite(List.of(new SegmentGroup(broker.manifest(1)))));
+        broker.refresh();
+
+        List<Rewrite> rewrites = broker.reclaim();
+
+        assertThat(rewrites.stream().mapToLong(Rewrite::sizeBytes).sum()).isEqualTo(7 * KIB);
+        assertThat(broker.storedBytes()).isEqualTo(broker.liveBytes());
+    }
+
+    @Test
     void segmentsThatLogCompactionReplacedAreCountedAgain() {
         PlannedBroker broker = new PlannedBroker(1);
         for (int i = 0; i < 31; i++) {

@@ -100,13 +100,13 @@ final class PlannedBroker {
         return done;
     }
 
-    void reclaim() {
+    List<Rewrite> reclaim() {
         Map<Long, Long> used = planner.usedBytesByObject();
         planner.reclaim(metadata.objects(-1, Integer.MAX_VALUE).stream()
                 .filter(object -> used.getOrDefault(object.objectId(), Long.MAX_VALUE) < object.sizeBytes() / 2)
                 .map(LiveObject::objectId)
                 .collect(Collectors.toSet()));
-        compact();
+        return compact();
     }
 
     void replace(Rewrite rewrite) {
