@@ -181,30 +181,21 @@ final class PartitionFetch {
             return CompletableFuture.completedFuture(null);
         }
         return opened().abortedTransactions(wanted.fetch().fetchOffset, nextOffset)
-                .thenCompose(found -> {
-                    if (found.isEmpty()) {
-                        return readAgain();
+                .thenAccept(found -> {
+                    if (found.isPresent()) {
+                        aborted = found.get().stream()
+                                .map(PartitionFetch::toKafka)
+                                .toList();
+                    } else {
+                        // Log compaction has rewritten the records that were read. The consumer fetches them again.
+                        release();
                     }
-                    aborted = found.get().stream().map(PartitionFetch::toKafka).toList();
-                    return CompletableFuture.completedFuture(null);
                 })
                 .exceptionally(failure -> {
                     release();
                     error = KafkaErrors.recordCodeOf(failure);
                     return null;
                 });
-    }
-
-    /** Replaces records that were read before log compaction rewrote the partition. */
-    private CompletableFuture<Void> readAgain() {
-        int maxBytes = sizeBytes;
-        release();
-        lateBytes = 0;
-        nextOffset = wanted.fetch().fetchOffset;
-        return read(maxBytes, true).thenCompose(read -> {
-            take(read, null, true);
-            return prepareAnswer();
-        });
     }
 
     private static FetchResponseData.AbortedTransaction toKafka(AbortedTransaction transaction) {
@@ -247,5 +238,6 @@ final class PartitionFetch {
         slices.forEach(SharedBytes::release);
         slices.clear();
         sizeBytes = 0;
+        lateBytes = 0;
     }
 }

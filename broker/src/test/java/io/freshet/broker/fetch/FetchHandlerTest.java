@@ -284,7 +284,7 @@ class FetchHandlerTest {
     }
 
     @Test
-    void readsAgainIfLogCompactionRanDuringTheWait() {
+    void returnsNoRecordsIfLogCompactionRanDuringTheWait() {
         ScriptedPartition partition = partitions.open("a");
         FakeRequest request = waitingWithAnAbortedRecord(partition);
 
@@ -293,10 +293,9 @@ class FetchHandlerTest {
         partition.rewriteCount++;
         scheduler.advance(WAIT_MS);
 
-        assertRecords(only(request), 1);
-        SlicedRecords records = (SlicedRecords) only(request).records();
-        assertThat(records.slices().get(0).view().getLong()).as("base offset").isEqualTo(1);
-        assertThat(partition.references).hasValue(1);
+        assertThat(only(request).errorCode()).isEqualTo(Errors.NONE.code());
+        assertThat(only(request).records()).isSameAs(MemoryRecords.EMPTY);
+        assertThat(partition.references).hasValue(0);
     }
 
     private FakeRequest waitingWithAnAbortedRecord(ScriptedPartition partition) {

@@ -263,10 +263,12 @@ final class RemoteSource implements FetchSource {
 
     @Override
     public CompletableFuture<Optional<List<AbortedTransaction>>> abortedTransactions(long fromOffset, long toOffset) {
-        return CompletableFuture.completedFuture(Optional.of(aborted.stream()
-                .filter(transaction -> KnownExtents.overlaps(transaction, fromOffset, toOffset))
-                .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
-                .toList()));
+        synchronized (context.steps) { // a read that the fetch has abandoned may still add to the set
+            return CompletableFuture.completedFuture(Optional.of(aborted.stream()
+                    .filter(transaction -> KnownExtents.overlaps(transaction, fromOffset, toOffset))
+                    .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
+                    .toList()));
+        }
     }
 
     @Override
