@@ -66,6 +66,7 @@ class AutoFormatST {
             // The restore option must have no effect while other voters have their volumes.
             loseVolume(1);
             kill(2);
+            eventually(() -> assertThat(status(3, "readyz")).isEqualTo(503));
             start(1, true);
             eventually(() -> assertThat(log(1)).content().contains("Waiting for a leader"));
             assertThat(status(1, "livez")).isEqualTo(200);

@@ -158,7 +158,7 @@ class LinkCommandsST {
 
             assertThat(admin.listTopics().names().get()).containsExactly(orders);
             Batches.assertEqual(source.admin(), admin, orders);
-            await().atMost(TIMEOUT).until(() -> !get(httpPort, "/metrics").contains("freshet_link_"));
+            await().atMost(TIMEOUT).until(() -> !get(httpPort, "/metrics").contains("link=\"old\""));
             freshet.stop();
         }
         assertThat(filesWith(data.resolve("objects"), "sealedSettings"))
