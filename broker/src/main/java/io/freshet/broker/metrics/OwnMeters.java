@@ -159,13 +159,13 @@ final class OwnMeters {
                         freshet_retention_failures_total | | Failures to apply retention to a partition
                         freshet_compaction_objects | | Objects that contain live data
                         freshet_compaction_objects_bytes | | Total size of the objects that contain live data
-                        freshet_compaction_write_amplification | | Total bytes written per byte uploaded
+                        freshet_compaction_write_amplification | | Bytes rewritten per byte that was produced, or inherited in small segments
                         freshet_compaction_small_segments | | Segments of this broker's partitions that are not yet merged into large ones
                         freshet_compaction_backlog_segments | | Small segments whose merge is overdue. It is 0 while object compaction keeps up
                         freshet_compaction_rounds_total | | Object compaction rounds
                         freshet_compaction_objects_written_total | | Objects written by object compaction
                         freshet_compaction_bytes_written_total | | Bytes written by object compaction
-                        freshet_compaction_bytes_rewritten_total | | Bytes rewritten that had already been compacted
+                        freshet_compaction_bytes_rewritten_total | | Bytes of the segments that object compaction merged
                         freshet_compaction_refused_streams_total | | Streams whose compaction result was rejected because they changed concurrently
                         freshet_compaction_failures_total | | Failed object compaction rounds
                         freshet_compaction_corrupt_inputs_total | | Corrupt objects skipped by object compaction
