@@ -2,6 +2,7 @@
 package io.freshet.broker.admin;
 
 import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.IgnoredKeys;
 import io.freshet.broker.config.ZoneSettings;
 import io.freshet.metadata.balance.BalanceSettings;
 import java.util.HashMap;
@@ -25,13 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class DynamicKeys {
     private static final String NO_COPIES =
             "Has no effect: partitions move without copying data, so there is nothing to throttle.";
-    private static final String NO_REPLICAS = "Has no effect: partitions have no follower replicas.";
-    private static final String OWN_THREADS =
-            "Has no effect: the server sizes its thread pools from the number of CPU cores.";
-    private static final String NO_TIERS =
-            "Has no effect: all data is stored in the object store, so there is no second tier to copy to.";
-    private static final String ONE_CLEANER =
-            "Has no effect: log compaction uses a single thread that manages its own buffers.";
     private static final String READ_AT_START =
             "Has no effect when set dynamically: set it in the broker's configuration file and restart the broker.";
 
@@ -71,15 +65,10 @@ final class DynamicKeys {
     private static Map<String, String> withoutEffect() {
         Map<String, String> reasons = new HashMap<>();
         for (String name : DynamicBrokerConfig.ALL_DYNAMIC_CONFIGS) {
-            if (name.startsWith("remote.") || name.equals("follower.fetch.last.tiered.offset.enable")) {
-                reasons.put(name, NO_TIERS);
-            }
+            IgnoredKeys.reason(name).ifPresent(reason -> reasons.put(name, "Has no effect: " + reason + "."));
         }
+        reasons.remove("metric.reporters"); // rejected, because the user expects a plugin to run
         QuotaConfig.brokerQuotaConfigs().names().forEach(name -> reasons.put(name, NO_COPIES));
-        reasons.put("num.replica.fetchers", NO_REPLICAS);
-        List.of("background.threads", "num.io.threads", "num.network.threads", "num.recovery.threads.per.data.dir")
-                .forEach(name -> reasons.put(name, OWN_THREADS));
-        List.of("log.cleaner.threads", "log.cleaner.io.buffer.size").forEach(name -> reasons.put(name, ONE_CLEANER));
         List.of(
                         "max.connections.per.ip.overrides",
                         "sasl.kerberos.min.time.before.relogin",

@@ -27,14 +27,11 @@ final class ConfigReference {
 
             ## Settings without effect
 
-            The node logs a warning at startup for each of these settings.
+            The node logs a warning at startup if one of these is set. The corresponding topic configurations have no effect either.
 
             | Setting | Reason |
             |---|---|
-            | Entries of `log.dirs` after the first | Records are stored in the object store, and the first directory holds all local data. |
-            | `remote.*`; the topic configurations `remote.storage.enable` and `local.retention.*` | All records are already stored in the object store. |
-            | `controlled.shutdown.enable` | Use `controlled.shutdown.timeout.ms=0` to shut down a broker without moving its partitions. |
-            | `metric.reporters`, `client.quota.callback.class`, `create.topic.policy.class.name`, `alter.config.policy.class.name` | Plugins are not loaded. |
+            | Entries of `log.dirs` after the first | records are stored in the object store, and the first directory holds all local data |
             """;
 
     private ConfigReference() {}
@@ -59,7 +56,7 @@ final class ConfigReference {
                 | A likely misspelling of another key, or a key of a client or a topic | Ignored, with a warning. |
                 | An unknown key with a Freshet prefix (`storage.`, `wal.`, `cache.`, `http.`, `balance.`, `cost.`, `freshet.`, `table.`, `metadata.mirror`) | Startup fails. |
                 | A key of an older Kafka version or of a plugin | Accepted, with a warning that it has no effect. |
-                | A Kafka key for replication, log segment files or cleaner threads | Accepted, but has no effect. |
+                | A Kafka key for replication, log segment files or cleaner threads | Accepted, with a warning that it has [no effect](#settings-without-effect). |
 
                 Some defaults differ from Kafka's: `controller.quorum.election.timeout.ms` is 500, and `controller.quorum.fetch.timeout.ms` is between 1500
                 and 1800, with a different value for each voter. The operating system sizes socket buffers unless `socket.send.buffer.bytes` or
@@ -81,7 +78,7 @@ final class ConfigReference {
                         .append(" | ")
                         .append(key.documentation)
                         .append(" |\n"));
-        return text.append(AFTER_THE_TABLE).toString();
+        return text.append(AFTER_THE_TABLE).append(IgnoredKeys.markdown()).toString();
     }
 
     private static String defaultOf(ConfigDef.ConfigKey key) {

@@ -8,25 +8,12 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 
 /** What a user should know of settings that Kafka obeys and this server takes without obeying them. */
 final class FileNotes {
-    private static final Map<String, String> UNSERVED = Map.of(
-            "create.topic.policy.class.name",
-            "plugins are not loaded; use ACLs to control who can create topics",
-            "alter.config.policy.class.name",
-            "plugins are not loaded; use ACLs to control who can alter configurations",
-            "client.quota.callback.class",
-            "plugins are not loaded",
-            "metric.reporters",
-            "plugins are not loaded; metrics are served at /metrics on http.listener");
-
     private FileNotes() {}
 
     static List<String> of(KafkaSettings kafka, Map<String, String> values) {
-        List<String> notes = new ArrayList<>();
-        UNSERVED.forEach((key, why) -> {
-            if (!values.getOrDefault(key, "").isBlank()) {
-                notes.add(key + " has no effect: " + why);
-            }
-        });
+        List<String> notes = new ArrayList<>(IgnoredKeys.warnings(values.keySet().stream()
+                .filter(key -> !values.getOrDefault(key, "").isBlank())
+                .toList()));
         if (values.getOrDefault("authorizer.class.name", "").isBlank()) {
             AuthorizerSettings.KEYS.stream()
                     .filter(values::containsKey)
@@ -43,18 +30,10 @@ final class FileNotes {
                     + " is empty, so share groups lose their acknowledgements whenever a partition moves."
                     + " Remove this setting.");
         }
-        if (values.getOrDefault("controlled.shutdown.enable", "").equalsIgnoreCase("false")) {
-            notes.add("controlled.shutdown.enable has no effect: set controlled.shutdown.timeout.ms=0 to shut down"
-                    + " without moving partitions");
-        }
         List<String> folders = kafka.logDirs();
         if (folders.size() > 1) {
             notes.add("log.dirs lists " + folders.size() + " directories, but only the first, " + folders.get(0)
                     + ", is used for local data because records are stored in the object store");
-        }
-        if (values.getOrDefault("remote.log.storage.system.enable", "").equalsIgnoreCase("true")) {
-            notes.add("remote.log.storage.system.enable has no effect: all records are stored in the object store at"
-                    + " storage.uri");
         }
         String advertised = values.getOrDefault("advertised.listeners", "");
         if (advertised.contains("://0.0.0.0:") || advertised.contains("://[::]:")) {

@@ -130,6 +130,16 @@ class ServerConfigTest {
     }
 
     @Test
+    void warnsOnceOfKeysThatAreIgnoredForTheSameReason() {
+        Map<String, String> values = minimal();
+        values.putAll(Map.of("num.io.threads", "8", "queued.max.requests", "500", "metric.reporters", ""));
+        assertThat(ServerConfig.of(values).notes())
+                .singleElement()
+                .asString()
+                .startsWith("num.io.threads, queued.max.requests have no effect: ");
+    }
+
+    @Test
     void warnsOfSuperUsersWithoutAnAuthorizer() {
         Map<String, String> values = minimal();
         values.put("super.users", "User:root");
