@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Broker 1 is in zone a, and broker 2 in zone b. */
 @LongRun
-@Slow.Cluster
+@Slow.Zones
 class HomeZoneST {
     private static final String TOPIC = "orders";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A commit of the schema registry that the controller or a follower could not receive would block all later ones. */
-@Slow.Cluster
+@Slow.Registry
 @LongRun
 @Timeout(180)
 class LargeSchemasIT {

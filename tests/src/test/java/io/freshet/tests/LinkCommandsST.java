@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code freshet link} against an Apache Kafka that requires a TLS client certificate and a SASL password. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class LinkCommandsST {

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A link to two Apache Kafka brokers, of which the follower is in the rack of the broker that copies. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
+@Slow.Zones
 class RackAwareSourceST {
     private static final String TOPIC = "orders";
     private static final int RECORD_BYTES = 10_000;

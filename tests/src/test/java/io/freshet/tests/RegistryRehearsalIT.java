@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Rehearsals of an Avro upsert topic. The server's own HTTP API serves as the external registry. */
+@Slow.Registry
+@Slow.Tables
 @LongRun
 class RegistryRehearsalIT {
     private static final String SCHEMA = """

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * transactions and feed a table. Brokers of each version are killed while all others run the other version.
  */
 @Slow.Cluster
-@LongRun
 @RunsAlone
 @NullMarked
 class RollingUpgradeST {

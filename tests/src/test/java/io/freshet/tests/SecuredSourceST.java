@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A link to two Apache Kafka brokers with SASL_SSL and SCRAM, as a user with only the documented permissions, while the source fails. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
 @SuppressWarnings("NullAway.Init")
 class SecuredSourceST {
     private static final String PASSWORD = "correct-horse-battery";

@@ -37,6 +37,27 @@ public final class Slow {
     @Target({ElementType.TYPE, ElementType.METHOD})
     public @interface Tables {}
 
+    /** Cluster links and migrations from Apache Kafka. */
+    @Tag(TAG)
+    @Tag("link")
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target({ElementType.TYPE, ElementType.METHOD})
+    public @interface Link {}
+
+    /** Zone routing, relays and readers. */
+    @Tag(TAG)
+    @Tag("zones")
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target({ElementType.TYPE, ElementType.METHOD})
+    public @interface Zones {}
+
+    /** The schema registry. */
+    @Tag(TAG)
+    @Tag("registry")
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target({ElementType.TYPE, ElementType.METHOD})
+    public @interface Registry {}
+
     /** Authentication, authorization and the audit log. */
     @Tag(TAG)
     @Tag("security")

@@ -7,6 +7,7 @@ import io.freshet.tests.sim.Simulated;
 import java.io.File;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +36,16 @@ class TiersTest {
                 .isEmpty();
     }
 
+    /** Without a subject, such a test would run in the fast tier, but not in CI. */
+    @Test
+    void everyLongTestHasASubject() throws Exception {
+        for (Class<?> type : classes("T")) {
+            assertThat(Stream.<AnnotatedElement>concat(Stream.of(type), Stream.of(type.getDeclaredMethods())))
+                    .filteredOn(element -> element.isAnnotationPresent(LongRun.class))
+                    .allMatch(element -> hasSubject(type) || hasSubject(element), "has a subject");
+        }
+    }
+
     @Test
     void everySimulationRunsWithConstantHashCodes() throws Exception {
         assertThat(classes("Test"))
@@ -56,8 +67,8 @@ class TiersTest {
                 .isSubsetOf(Stream.concat(tags, Stream.of(KAFKA)).toList());
     }
 
-    private static boolean hasSubject(Class<?> type) {
-        return Stream.of(type.getAnnotations())
+    private static boolean hasSubject(AnnotatedElement element) {
+        return Stream.of(element.getAnnotations())
                 .map(Annotation::annotationType)
                 .anyMatch(annotation -> Slow.class.equals(annotation.getEnclosingClass()));
     }

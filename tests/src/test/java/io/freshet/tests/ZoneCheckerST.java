@@ -16,8 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code freshet-check --zones a,b,c} finds nothing in zone readers and relays, and finds a bug that is planted in either. {@code
  * -Dfreshet.check.seconds} (120) is the length of the run without bugs, and {@code -Dfreshet.seed} selects its faults.
  */
-@LongRun
-@Slow.Cluster
+@Slow.Zones
 @RunsAlone
 class ZoneCheckerST {
     private static final String SOURCES = "features/zones/src/main/java/io/freshet/broker/zones/";
@@ -36,6 +35,7 @@ class ZoneCheckerST {
     }
 
     @Test
+    @LongRun
     void findsAReaderThatOmitsAbortedTransactions() throws Exception {
         new PlantedBug(
                         SOURCES + "read/OwnedPartition.java",
@@ -50,6 +50,7 @@ class ZoneCheckerST {
     }
 
     @Test
+    @LongRun
     void findsARelayThatAcknowledgesWhatTheOwnerNeverGot() throws Exception {
         new PlantedBug(SOURCES + "relay/RelayedResponses.java", "? Errors.NOT_LEADER_OR_FOLLOWER", "? Errors.NONE")
                 .compileInto(folder.resolve("planted"));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the phases in a process that is enclosed in namespaces. {@code -Dfreshet.zones.seconds} (10) is the length of a phase.
  */
 @LongRun
-@Slow.Cluster
+@Slow.Zones
 @RunsAlone
 class ZoneTrafficST {
     static final String PYTHON = "/usr/bin/python3";

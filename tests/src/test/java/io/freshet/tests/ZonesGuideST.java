@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the local example of {@code docs/guides/zones.md}. Only the ports, the data directory and the session timeout differ. */
 @LongRun
+@Slow.Zones
 @Slow.Tools
 class ZonesGuideST {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```");

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Copies from a genuine Kafka broker, which is its own because some tests change its files. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
 @SuppressWarnings("NullAway.Init")
 class CopyingST {
     @TempDir

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The gates and the commands that move topics, with Apache Kafka as the source. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
 class CutoverST {
     private static final String PREFIX = "cutover" + Long.toHexString(System.nanoTime());
     private static final Duration TIMEOUT = Duration.ofSeconds(40);

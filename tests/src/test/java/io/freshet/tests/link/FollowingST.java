@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Topics, configurations, group offsets, ACLs and quotas follow Apache Kafka. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
 class FollowingST {
     private static final String PREFIX = "follow" + Long.toHexString(System.nanoTime());
 

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Producers write to linked topics through Freshet, with Apache Kafka as the source. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")

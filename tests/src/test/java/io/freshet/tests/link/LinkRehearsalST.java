@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code rehearse}, {@code exclude} and {@code remove} with Apache Kafka and three brokers that use the S3 WAL. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class LinkRehearsalST {

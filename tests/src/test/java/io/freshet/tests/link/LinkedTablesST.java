@@ -51,7 +51,8 @@ import picocli.CommandLine;
 
 /** Tables, schema policies and log compaction on topics that are linked to Apache Kafka. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
+@Slow.Tables
 class LinkedTablesST {
     private static final String PREFIX = "tables" + Long.toHexString(System.nanoTime());
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Migrates 1,000 partitions and 50 groups from Apache Kafka through one link, and prints what each step costs. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
 class ManyLinkedPartitionsST {
     private static final int PARTITIONS_PER_TOPIC = 20;
     private static final int RECORDS_PER_PARTITION = 400;

@@ -37,8 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Moves producers, a consumer group and a Streams job from Apache Kafka to three brokers under load, with a switch, a return and a second
  * switch. Needs python3-confluent-kafka.
  */
-@LongRun
-@Slow.Cluster
+@Slow.Link
 class MigrationST {
     private final long seed = Long.getLong("freshet.link.seed", 1);
     private final Random random = new Random(seed);
@@ -76,6 +75,7 @@ class MigrationST {
 
     /** With the S3 WAL, so that partitions fail over. */
     @Test
+    @LongRun
     void withANodeKilledInEachStep() throws Exception {
         hasFaults = true;
         migrate(Map.of("wal.lanes", "s3", "wal.lane", "s3"));

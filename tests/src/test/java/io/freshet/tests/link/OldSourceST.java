@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Migrates from an older Apache Kafka with ZooKeeper. The system property {@code freshet.link.kafka} selects the release. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class OldSourceST {

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** SCRAM users of Apache Kafka keep their passwords, permissions and quotas. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
 class SourceUsersST {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The feed and the comparison of records, with Apache Kafka as the source. */
 @LongRun
-@Slow.Cluster
+@Slow.Link
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WayBackST {
     private static final Map<String, Object> PLAIN = Map.of("enable.idempotence", false);
