@@ -130,6 +130,22 @@ freshet_env_opts() {
   fi
 }
 
+# Sets TOOL_OPTS to the JVM options $@, without those that a tool must not share with a running server: agents, ports, log files and
+# the initial heap. A command that runs in the server's container inherits all its variables.
+freshet_tool_opts() {
+  TOOL_OPTS=()
+  local option servers=unknown
+  for option in "$@"; do
+    case $option in
+      -javaagent:* | -agentlib:* | -agentpath:* | -Xrunjdwp:* | -Dcom.sun.management.*port=* | -Dcom.sun.management.config.file=* | \
+        -Xlog:gc* | -Xlog:*file=* | -Xloggc:* | -XX:StartFlightRecording* | -Xm[sn]* | -XX:InitialRAMPercentage=*)
+        [ "$servers" != unknown ] || servers=$(grep -lszxF io.freshet.cli.Freshet /proc/[0-9]*/cmdline || true)
+        if [ -n "$servers" ] && grep -qszxF -e "$option" $servers; then continue; fi ;;
+    esac
+    TOOL_OPTS+=("$option")
+  done
+}
+
 # Sets NATIVE_OPTS, which make the JVM load the libraries that `freshet unpack-natives` wrote, if there are any. These options go
 # last, because they extend the user's java.library.path. $1 is /tools for Kafka's tools.
 freshet_native_opts() {
@@ -160,10 +176,8 @@ freshet_node() {
     '' | text | json) ;;
     *) freshet_fail "FRESHET_LOG_FORMAT is '$FRESHET_LOG_FORMAT'; set it to text or json" ;;
   esac
-  if [ -z "${KAFKA_HEAP_OPTS:-}" ]; then
-    . "$(dirname "${BASH_SOURCE[0]}")/freshet-memory.sh"
-    freshet_memory_opts "$@"
-  fi
+  . "$(dirname "${BASH_SOURCE[0]}")/freshet-memory.sh"
+  if [ -z "${KAFKA_HEAP_OPTS:-}" ]; then freshet_memory_opts "$@"; else freshet_direct_memory_opts "$@"; fi
 }
 
 # Sets SERVER_JVM, the server's JVM options. KAFKA_HEAP_OPTS and KAFKA_OPTS work as in Kafka.
@@ -171,7 +185,7 @@ freshet_node() {
 # per second. Few objects survive an append, so fewer and larger collections cost less.
 freshet_server_jvm() {
   FRESHET_LOG_CONFIG=${FRESHET_LOG_CONFIG:-$FRESHET_DIST/config/log4j2.properties}
-  SERVER_JVM=(${KAFKA_HEAP_OPTS:-${NODE_MEMORY_OPTS:--Xms512m -Xmx1g -XX:MaxDirectMemorySize=3g}}
+  SERVER_JVM=(${NODE_MEMORY_OPTS:-${KAFKA_HEAP_OPTS:--Xms512m -Xmx1g -XX:MaxDirectMemorySize=3g}}
     -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
     -XX:+UnlockExperimentalVMOptions -XX:G1NewSizePercent=20
     -XX:+ExitOnOutOfMemoryError -Djava.awt.headless=true

@@ -110,20 +110,13 @@ freshet_limit_too_low() {
   freshet_say WARN "freshet: the memory limit is $NODE_MEMORY_LIMIT MiB, but $1. The node ignores the limit and may be killed under load; $advice"
 }
 
-# Sets NODE_MEMORY_OPTS, the JVM options that keep the node with these arguments below the limit. It is empty if the defaults fit.
-# The caches follow the size of the direct memory (MemoryDefaults). docs/operations/sizing.md lists the results.
-freshet_memory_opts() {
-  NODE_MEMORY_OPTS=
-  freshet_memory_limit
-  local limit=$NODE_MEMORY_LIMIT role=broker least=768 writer=0 rest heap direct
-  if [ -z "$limit" ] || [ "$limit" -ge 6144 ]; then
-    return
-  fi
+# Sets the caller's role, least (the minimum limit), heap, direct and writer to the sizes for the limit and the node with these
+# arguments. The three sizes are 0 if the limit is below the minimum. docs/operations/sizing.md lists the results.
+freshet_sizes() {
+  local limit=$NODE_MEMORY_LIMIT rest
+  role=broker least=768 heap=0 direct=0 writer=0
   if [ "$(freshet_word "$(freshet_setting process.roles "$@")")" = controller ]; then role=controller least=512; fi
-  if [ "$limit" -lt "$least" ]; then
-    freshet_limit_too_low "a $role needs at least $least MiB"
-    return
-  fi
+  [ "$limit" -ge "$least" ] || return 0
   # The first subtraction is for classes, compiled code, thread stacks, the garbage collector and RocksDB.
   if [ $role = controller ]; then
     rest=$((limit - 224 - limit / 16))
@@ -140,6 +133,25 @@ freshet_memory_opts() {
   fi
   heap=$((heap < 1024 ? heap : 1024))
   direct=$((rest - heap < 3072 ? rest - heap : 3072))
+}
+
+# Succeeds if there is a limit that is too low for the default sizes.
+freshet_is_limited() {
+  freshet_memory_limit
+  [ -n "$NODE_MEMORY_LIMIT" ] && [ "$NODE_MEMORY_LIMIT" -lt 6144 ]
+}
+
+# Sets NODE_MEMORY_OPTS, the JVM options that keep the node with these arguments below the limit. It is empty if the defaults fit.
+# The caches follow the size of the direct memory (MemoryDefaults).
+freshet_memory_opts() {
+  NODE_MEMORY_OPTS=
+  local role least heap direct writer
+  freshet_is_limited || return 0
+  freshet_sizes "$@"
+  if [ "$NODE_MEMORY_LIMIT" -lt "$least" ]; then
+    freshet_limit_too_low "a $role needs at least $least MiB"
+    return
+  fi
   if [ $role = broker ] && ! freshet_fits "$direct" "$@"; then
     freshet_limit_too_low "the block WAL or the configured caches need more"
     return
@@ -147,4 +159,30 @@ freshet_memory_opts() {
   NODE_MEMORY_OPTS="-Xms$((heap / 2))m -Xmx${heap}m -XX:MaxDirectMemorySize=${direct}m -Dfreshet.table.writer.heap.mib=$writer"
   # By default, glibc keeps freed memory in up to eight arenas per CPU of the host.
   export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-4}
+}
+
+# Sets NODE_MEMORY_OPTS to KAFKA_HEAP_OPTS and a direct memory limit, unless the user has set one. The limit is that of a node without
+# the variable, but not less than the JVM's own default, which is the size of the heap.
+freshet_direct_memory_opts() {
+  NODE_MEMORY_OPTS=
+  local role least heap direct=3072 writer option given=0
+  for option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $KAFKA_HEAP_OPTS ${KAFKA_JVM_PERFORMANCE_OPTS:-} ${KAFKA_OPTS:-}; do
+    [[ $option != -XX:MaxDirectMemorySize=* ]] || return 0
+    if [[ $option =~ ^(-Xmx|-XX:MaxHeapSize=)([0-9]{1,15})([kKmMgG]?)$ ]]; then
+      given=$((10#${BASH_REMATCH[2]}))
+      case ${BASH_REMATCH[3]} in
+        '') given=$((given >> 20)) ;;
+        [kK]) given=$((given >> 10)) ;;
+        [gG]) given=$((given << 10)) ;;
+      esac
+    fi
+  done
+  if freshet_is_limited; then
+    freshet_sizes "$@"
+    if [ $role = broker ] && ! freshet_fits $((given > direct ? given : direct)) "$@"; then
+      freshet_say WARN "freshet: the memory limit is $NODE_MEMORY_LIMIT MiB, but the block WAL or the configured caches need more. The node may be killed under load; raise the limit, or add -XX:MaxDirectMemorySize to KAFKA_HEAP_OPTS"
+      direct=3072
+    fi
+  fi
+  [ "$direct" -le "$given" ] || NODE_MEMORY_OPTS="$KAFKA_HEAP_OPTS -XX:MaxDirectMemorySize=${direct}m"
 }

@@ -4,6 +4,7 @@ package io.freshet.cli;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.server.NodeServer;
 import io.freshet.recovery.AutoFormat;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +34,7 @@ final class ServerCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "Missing required parameter: 'FILE' (or use --from-env)");
         }
         ServerEnvironment environment = new ServerEnvironment(System.getenv());
-        ServerConfig config = options.config(environment);
+        ServerConfig config = options.config(environment, new ImageConventions(Path.of("/")));
         options.formatting(environment).ifPresent(formatting -> new AutoFormat(config, formatting).run());
         NodeServer server = NodeServer.start(config);
         spec.commandLine().getOut().println("Ready: " + server.describe());

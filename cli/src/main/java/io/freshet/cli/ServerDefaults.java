@@ -2,62 +2,121 @@
 package io.freshet.cli;
 
 import io.freshet.broker.config.FreshetKeys;
-import java.util.ArrayList;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The defaults that the options of {@code freshet server} add to a configuration. */
 final class ServerDefaults {
-    private static final String ROLES = "process.roles";
-    private static final String LISTENERS = "listeners";
-    private static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
+    static final String ROLES = "process.roles";
+    static final String LISTENERS = "listeners";
+    static final String PROTOCOLS = "listener.security.protocol.map";
+    static final String ADVERTISED = "advertised.listeners";
+    static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
+    static final String VOTERS = "controller.quorum.voters";
+
     private static final String CONTROLLER_NAMES = "controller.listener.names";
+    private static final String DATA_DIRECTORY = "/var/lib/freshet";
+    private static final String PLAINTEXT = "PLAINTEXT";
+    private static final String DEFAULT_PORT_LISTENER = "DEFAULT_PORT";
+    private static final int CLIENT_PORT = 9092;
+    private static final int CONTROLLER_PORT = 9093;
+    private static final Pattern LISTENER = Pattern.compile("([^:/]+)://(.*):(\\d{1,5})");
+
+    private record Address(String host, int port) {}
 
     private ServerDefaults() {}
 
     /** Completes a configuration that has no file. An empty one becomes a single node that clients reach at localhost:9092. */
     static void addForContainer(Map<String, String> values) {
-        boolean isOpen = Stream.of(LISTENERS, "listener.security.protocol.map", "authorizer.class.name")
-                .noneMatch(values::containsKey);
-        if (isOpen) { // HTTP then exposes nothing that the Kafka listener does not
-            values.putIfAbsent(FreshetKeys.HTTP_LISTENER, ":8080");
-        }
         if (!values.containsKey("log.dir")) {
-            values.putIfAbsent("log.dirs", "/var/lib/freshet");
+            values.putIfAbsent("log.dirs", DATA_DIRECTORY);
         }
         values.putIfAbsent(ROLES, "broker,controller");
         values.putIfAbsent(CONTROLLER_NAMES, "CONTROLLER");
         boolean isSingle = hasRole(values, "broker")
                 && hasRole(values, "controller")
-                && Stream.of(BOOTSTRAP, "controller.quorum.voters").noneMatch(values::containsKey);
-        String controller =
-                values.getOrDefault(CONTROLLER_NAMES, "").split(",", -1)[0].strip();
-        if (!values.containsKey(LISTENERS)) {
-            values.put(LISTENERS, listeners(values, controller + (isSingle ? "://localhost:9093" : "://:9093")));
-            if (isSingle) {
-                values.putIfAbsent("advertised.listeners", "PLAINTEXT://localhost:9092");
-            }
+                && Stream.of(BOOTSTRAP, VOTERS).noneMatch(values::containsKey);
+        if (values.getOrDefault(LISTENERS, "").isBlank()) {
+            deriveListeners(values, isSingle);
         }
         if (isSingle) {
-            Matcher port = Pattern.compile("(?i)(?:^|,)\\s*" + Pattern.quote(controller) + "://[^,]*:(\\d+)")
-                    .matcher(values.getOrDefault(LISTENERS, ""));
-            values.put(BOOTSTRAP, "localhost:" + (port.find() ? port.group(1) : "9093"));
+            Address own =
+                    addresses(values, LISTENERS).get(controllerNames(values).get(0));
+            values.put(BOOTSTRAP, "localhost:" + (own == null ? CONTROLLER_PORT : own.port()));
             values.putIfAbsent("node.id", values.getOrDefault("broker.id", "1"));
         }
     }
 
-    private static String listeners(Map<String, String> values, String controllerListener) {
-        List<String> listeners = new ArrayList<>();
+    /** As in the Kafka images, a broker binds the ports that it advertises, on all interfaces. */
+    private static void deriveListeners(Map<String, String> values, boolean isSingle) {
+        if (isSingle) {
+            values.putIfAbsent(ADVERTISED, "PLAINTEXT://localhost:" + CLIENT_PORT);
+        }
+        Map<String, Address> advertised = addresses(values, ADVERTISED);
+        List<String> controllers = controllerNames(values);
+        Map<String, Address> bound = new LinkedHashMap<>();
         if (hasRole(values, "broker")) {
-            listeners.add("PLAINTEXT://:9092");
+            advertised.forEach((name, address) -> bound.put(name, new Address("", address.port())));
+            bound.keySet().removeAll(controllers);
+            if (bound.isEmpty()) {
+                bound.put(PLAINTEXT, new Address("", CLIENT_PORT));
+            }
+        }
+        boolean isPlain = bound.keySet().stream().allMatch(PLAINTEXT::equals) && !values.containsKey(PROTOCOLS);
+        if (isPlain && !values.containsKey("authorizer.class.name")) {
+            values.putIfAbsent(FreshetKeys.HTTP_LISTENER, ":8080"); // exposes nothing that the Kafka listener does not
+        }
+        Address client = advertised.get(PLAINTEXT);
+        boolean isDefault = isPlain && isSingle && controllers.equals(List.of("CONTROLLER"));
+        if (isDefault && client != null && client.port() != CLIENT_PORT) {
+            // A container may publish port 9092 under the advertised number, as in -p 29092:9092.
+            bound.put(DEFAULT_PORT_LISTENER, new Address("", CLIENT_PORT));
+            values.put(ADVERTISED, values.get(ADVERTISED) + "," + format(Map.of(DEFAULT_PORT_LISTENER, client)));
+            values.put(PROTOCOLS, "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT," + DEFAULT_PORT_LISTENER + ":PLAINTEXT");
         }
         if (hasRole(values, "controller")) {
-            listeners.add(controllerListener);
+            // A single node has no peers that expect the default port, so it leaves that port to its clients.
+            Address own = advertised.get(controllers.get(0));
+            int port = own != null ? own.port() : isSingle ? unusedPort(bound) : CONTROLLER_PORT;
+            bound.put(controllers.get(0), new Address(isSingle ? "localhost" : "", port));
         }
-        return String.join(",", listeners);
+        values.put(LISTENERS, format(bound));
+    }
+
+    private static int unusedPort(Map<String, Address> bound) {
+        int port = CONTROLLER_PORT;
+        while (bound.containsValue(new Address("", port))) {
+            port++;
+        }
+        return port;
+    }
+
+    /** By listener name. Malformed entries are left out; {@code ServerConfig} reports them. */
+    private static Map<String, Address> addresses(Map<String, String> values, String key) {
+        Map<String, Address> addresses = new LinkedHashMap<>();
+        for (String listener : list(values, key)) {
+            Matcher parts = LISTENER.matcher(listener);
+            if (parts.matches()) {
+                addresses.put(
+                        parts.group(1).toUpperCase(Locale.ROOT),
+                        new Address(parts.group(2), Integer.parseInt(parts.group(3))));
+            }
+        }
+        return addresses;
+    }
+
+    private static String format(Map<String, Address> addresses) {
+        return addresses.entrySet().stream()
+                .map(entry -> entry.getKey() + "://" + entry.getValue().host() + ":"
+                        + entry.getValue().port())
+                .collect(Collectors.joining(","));
     }
 
     /** A controller that was formatted as an observer replaces its old voter entry, and becomes a voter. */
@@ -67,9 +126,34 @@ final class ServerDefaults {
         }
     }
 
+    /** The metadata directory that results from {@code values} and the defaults. */
+    static Path metadataDirectory(Map<String, String> values) {
+        return Path.of(Stream.of("metadata.log.dir", "log.dirs", "log.dir")
+                .map(key -> list(values, key).get(0))
+                .filter(directory -> !directory.isEmpty())
+                .findFirst()
+                .orElse(DATA_DIRECTORY));
+    }
+
+    /** Whether the node is a controller according to {@code values} or the defaults. */
+    static boolean mayBeController(Map<String, String> values) {
+        return !values.containsKey(ROLES) || hasRole(values, "controller");
+    }
+
+    private static List<String> controllerNames(Map<String, String> values) {
+        return list(values, CONTROLLER_NAMES).stream()
+                .map(name -> name.toUpperCase(Locale.ROOT))
+                .toList();
+    }
+
     private static boolean hasRole(Map<String, String> values, String role) {
-        return Stream.of(values.getOrDefault(ROLES, "").split(","))
+        return list(values, ROLES).contains(role);
+    }
+
+    /** Has one empty element if the key is not set. */
+    private static List<String> list(Map<String, String> values, String key) {
+        return Stream.of(values.getOrDefault(key, "").split(",", -1))
                 .map(String::strip)
-                .anyMatch(role::equals);
+                .toList();
     }
 }

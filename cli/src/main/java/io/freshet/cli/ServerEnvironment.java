@@ -73,6 +73,12 @@ final class ServerEnvironment {
         return names;
     }
 
+    /** Whether Bitnami's variables define the listeners in a result of {@link #variablesByKey}. */
+    static boolean hasBitnamiListeners(Map<String, String> variablesByKey) {
+        return Stream.of(ServerDefaults.LISTENERS, ServerDefaults.ADVERTISED, ServerDefaults.PROTOCOLS)
+                .anyMatch(key -> variablesByKey.getOrDefault(key, "").startsWith(BITNAMI));
+    }
+
     private boolean isSetting(String name) {
         return !CLUSTER_IDS.contains(name)
                 && !NOT_A_SETTING.matcher(name).matches()

@@ -63,7 +63,7 @@ final class ServerOptions {
     String restore;
 
     /** @throws FreshetException INVALID, with the variables that set the keys in the message */
-    ServerConfig config(ServerEnvironment environment) {
+    ServerConfig config(ServerEnvironment environment, ImageConventions images) {
         Map<String, String> values = new TreeMap<>(file == null ? Map.of() : SavedText.readProperties(file));
         List<String> otherValues = new ArrayList<>(values.values());
         otherValues.addAll(overrides.values());
@@ -76,14 +76,12 @@ final class ServerOptions {
             values.put("node.id", Integer.toString(environment.nodeId(nodeIdOffset)));
         }
         values.putAll(overrides);
-        if (file == null) {
-            ServerDefaults.addForContainer(values);
-        }
-        if (formatIfEmpty) {
-            ServerDefaults.addAutoJoin(values);
-        }
         try {
-            return ServerConfig.forThisProcess(values);
+            ServerConfig config = complete(values, images);
+            if (ServerEnvironment.hasBitnamiListeners(variables)) {
+                ImageConventions.requireExplicitClientAuth(config);
+            }
+            return config;
         } catch (FreshetException e) {
             String message = String.valueOf(e.getMessage());
             List<String> sources = variables.entrySet().stream()
@@ -94,6 +92,19 @@ final class ServerOptions {
                     ? e
                     : new FreshetException(e.kind(), message + " (set by " + String.join(", ", sources) + ")", e);
         }
+    }
+
+    private ServerConfig complete(Map<String, String> values, ImageConventions images) {
+        images.resolveSecrets(values);
+        if (file == null) {
+            images.rejectMountedFile();
+            ImageConventions.rejectUnlistedNodes(values);
+            ServerDefaults.addForContainer(values);
+        }
+        if (formatIfEmpty) {
+            ServerDefaults.addAutoJoin(values);
+        }
+        return ServerConfig.forThisProcess(values);
     }
 
     /** Empty without {@code --format-if-empty}. */

@@ -155,7 +155,7 @@ class ServerOptionsTest {
     }
 
     private static ServerConfig config(String variables, String... arguments) {
-        return options(arguments).config(environment(variables));
+        return options(arguments).config(environment(variables), new ImageConventions(Path.of("/nonexistent")));
     }
 
     private static ServerOptions options(String... arguments) {

@@ -14,11 +14,16 @@ import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.metadata.MetadataFormat;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,16 +87,14 @@ public final class AutoFormat {
 
     private void formatThroughStore() {
         QuorumSettings quorum = config.quorum();
-        boolean isWholeCluster = quorum.isController()
-                && quorum.isBroker()
-                && quorum.bootstrapServers().size() == 1
-                && quorum.firstVoters().size() <= 1;
-        if (!isWholeCluster
-                && config.values().getOrDefault(FreshetKeys.STORAGE_URI, "").isBlank()) {
+        boolean hasStore =
+                !config.values().getOrDefault(FreshetKeys.STORAGE_URI, "").isBlank();
+        if (!hasStore && !isWholeCluster()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "--format-if-empty requires storage.uri in a cluster of several nodes. Set it (FRESHET_STORAGE_URI) to"
-                            + " the same object store on all brokers and controllers");
+                            + " the same object store on all brokers and controllers. On a single node, set"
+                            + " controller.quorum.bootstrap.servers to localhost and the controller's port");
         }
         try (OpenStore store = OpenStore.open(config.storageUri());
                 UnformattedNode node = new UnformattedNode(config)) {
@@ -100,6 +103,38 @@ public final class AutoFormat {
             } else {
                 retry(() -> attemptAsBroker(store), node);
             }
+        }
+    }
+
+    /** A node whose only bootstrap server is another node is not alone. */
+    private boolean isWholeCluster() {
+        QuorumSettings quorum = config.quorum();
+        if (!quorum.isController()
+                || !quorum.isBroker()
+                || quorum.bootstrapServers().size() > 1
+                || quorum.firstVoters().size() > 1) {
+            return false;
+        }
+        if (quorum.firstVoters().size() == 1 || quorum.listeners().isEmpty()) {
+            return true;
+        }
+        InetSocketAddress server = quorum.bootstrapAddresses().get(0);
+        boolean isOwnPort = Stream.concat(quorum.listeners().stream(), quorum.advertised().stream())
+                .anyMatch(endpoint -> endpoint.port() == server.getPort());
+        return isOwnPort && isOwnHost(server.getHostString());
+    }
+
+    private boolean isOwnHost(String host) {
+        if (config.values().getOrDefault("advertised.listeners", "").contains("://" + host + ":")) {
+            return true;
+        }
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            return address.isLoopbackAddress()
+                    || address.isAnyLocalAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (IOException e) {
+            return false; // the name of a container that has not started yet
         }
     }
 

@@ -116,7 +116,7 @@ class HttpFuzzST {
     private FreshetProcess start() throws IOException, InterruptedException {
         return FreshetProcess.start(
                 directory.resolve("data"),
-                Map.of("KAFKA_HEAP_OPTS", "-Xmx256m"),
+                Map.of("KAFKA_HEAP_OPTS", "-Xmx256m -XX:MaxDirectMemorySize=256m"),
                 "--override=http.listener=127.0.0.1:" + httpPort,
                 "--override=listeners=PLAINTEXT://127.0.0.1:" + kafkaPort
                         + ",USERS://127.0.0.1:0,CONTROLLER://127.0.0.1:0",

@@ -9,6 +9,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -89,6 +91,53 @@ class ScriptsTest {
                 .contains("-Dlog4j2.configurationFile=" + home.resolve("config/tools-log4j2.properties"))
                 .noneMatch(word -> word.contains("jmxremote"));
         assertThat(run(Map.of("JMX_PORT", "9999"), "freshet", "balance")).noneMatch(word -> word.contains("jmxremote"));
+    }
+
+    @Test
+    void toolsDoNotInheritThePortsAndTheInitialHeapOfARunningServer() throws Exception {
+        String agent = "-javaagent:" + home.resolve("exporter.jar") + "=7071:rules.yml";
+        Map<String, String> inherited = new HashMap<>(Map.of(
+                "JMX_PORT", "9997", "KAFKA_HEAP_OPTS", "-Xms6001m -Xmx6001m", "KAFKA_OPTS", agent + " -Dmine=1"));
+        // A process with the server's arguments, which ends with its standard input.
+        List<String> command = new ArrayList<>(List.of("bash", "-c", "echo; read -r"));
+        command.addAll(run(inherited, "freshet", "server"));
+        Process server = new ProcessBuilder(command).start();
+        try {
+            assertThat(server.getInputStream().read()).isEqualTo('\n');
+            assertThat(run(inherited, "freshet", "server")).contains(agent);
+            for (String tool : List.of("kafka-topics.sh", "kafka-storage.sh", "freshet")) {
+                assertThat(run(inherited, tool, "--help"))
+                        .contains("-Dmine=1", "-Xmx6001m")
+                        .doesNotContain(agent, "-Xms6001m")
+                        .noneMatch(word -> word.endsWith("port=9997"));
+            }
+            inherited.put("JMX_PORT", "9998");
+            assertThat(run(inherited, "kafka-topics.sh")).contains("-Dcom.sun.management.jmxremote.port=9998");
+        } finally {
+            server.destroyForcibly().waitFor();
+        }
+        assertThat(run(inherited, "kafka-topics.sh")).contains(agent, "-Xms6001m");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none, -Xms512m -Xmx512m, 3072m",
+        "none, -XX:MaxRAMPercentage=25, 3072m",
+        "none, -Xmx512m -XX:MaxDirectMemorySize=1g, 1g",
+        "none, -Xmx8G, ''",
+        "4Gi, -Xmx1024M, 1792m",
+        "1Gi, -Xmx268435456, 331m",
+        "1Gi, -Xmx512m, ''",
+        "512Mi, -Xmx128m, ''"
+    })
+    void aHeapSettingKeepsTheDirectMemoryUnlessTheHeapIsLarger(String limit, String heap, String direct)
+            throws Exception {
+        List<String> options = run(Map.of("FRESHET_MEMORY_LIMIT", limit, "KAFKA_HEAP_OPTS", heap), "freshet", "server");
+
+        assertThat(options).contains(heap.split(" ", -1));
+        assertThat(options)
+                .filteredOn(word -> word.startsWith("-XX:MaxDirectMemorySize="))
+                .isEqualTo(direct.isEmpty() ? List.of() : List.of("-XX:MaxDirectMemorySize=" + direct));
     }
 
     @Test

@@ -51,7 +51,7 @@ class SmallHeapST {
     void refusesWritesAndStaysAliveWhileTheStoreDoesNotAnswer(String lane) throws Exception {
         int httpPort = FreshetProcess.freePort();
         Map<String, String> environment = new HashMap<>();
-        environment.put("KAFKA_HEAP_OPTS", "-Xmx512m");
+        environment.put("KAFKA_HEAP_OPTS", "-Xmx512m -XX:MaxDirectMemorySize=512m");
         try (S3Server s3 = S3Server.start(folder.resolve("s3"), BUCKET);
                 FaultProxy proxy = FaultProxy.start(s3.port())) {
             environment.putAll(s3.credentials());

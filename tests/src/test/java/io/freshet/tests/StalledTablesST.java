@@ -43,7 +43,9 @@ class StalledTablesST {
     void theStatusShowsTheReasonAndOtherTablesContinue() throws Exception {
         http = "localhost:" + FreshetProcess.freePort();
         try (FreshetProcess server = FreshetProcess.start(
-                folder.resolve("data"), Map.of("KAFKA_HEAP_OPTS", "-Xmx256m"), "--override=http.listener=" + http)) {
+                folder.resolve("data"),
+                Map.of("KAFKA_HEAP_OPTS", "-Xmx256m -XX:MaxDirectMemorySize=256m"),
+                "--override=http.listener=" + http)) {
             clients = new Clients(server.bootstrap());
             createTable("healthy", Map.of());
             aRegistryRejectsTheBroker();

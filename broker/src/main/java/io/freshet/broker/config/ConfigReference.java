@@ -53,6 +53,7 @@ final class ConfigReference {
                 | Kind of key | Behavior |
                 |---|---|
                 | A likely misspelling of a key for storage, retention, listeners, the quorum or security | Startup fails, and the error suggests the known key. |
+                | An unknown key that [looks like a security setting](environment.md#unknown-settings) | Startup fails, unless a plugin may read it. |
                 | A likely misspelling of another key, or a key of a client or a topic | Ignored, with a warning. |
                 | An unknown key with a Freshet prefix (`storage.`, `wal.`, `cache.`, `http.`, `balance.`, `cost.`, `freshet.`, `table.`, `metadata.mirror`) | Startup fails. |
                 | A key of an older Kafka version or of a plugin | Accepted, with a warning that it has no effect. |

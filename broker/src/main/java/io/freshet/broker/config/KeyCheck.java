@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /**
  * Checks the keys that are not defined. Kafka ignores them all. Here they cause a warning, except for those that have one of Freshet's own
- * prefixes and for likely misspellings of keys that protect data or access, which fail the startup.
+ * prefixes, for security settings and for likely misspellings of keys that protect data or access, which fail the startup.
  */
 final class KeyCheck {
     /** Keys with free names: the settings of plug-ins. */
@@ -78,12 +78,18 @@ final class KeyCheck {
         List<String> notes = new ArrayList<>();
         List<String> foreign = new ArrayList<>();
         for (String key : new TreeMap<>(values).keySet()) {
-            Matcher ofListener = OF_LISTENER.matcher(key);
-            if (ofListener.matches()) {
-                checkOfListener(key, ofListener, known, complaints, notes);
+            if (known.contains(key) || FREE_PREFIXES.stream().anyMatch(key::startsWith)) {
                 continue;
             }
-            if (known.contains(key) || FREE_PREFIXES.stream().anyMatch(key::startsWith)) {
+            Matcher ofListener = OF_LISTENER.matcher(key);
+            Optional<String> insecure =
+                    checkSecurity(key, ofListener.matches() ? ofListener.group(2) : key, values, known);
+            if (insecure.isPresent()) {
+                complaints.add(insecure.get());
+                continue;
+            }
+            if (ofListener.matches()) {
+                checkOfListener(key, ofListener, known, complaints, notes);
                 continue;
             }
             Optional<String> former = FormerKeys.advice(key);
@@ -111,6 +117,35 @@ final class KeyCheck {
             notes.add("Ignoring unknown configuration keys: " + String.join(", ", foreign));
         }
         return notes;
+    }
+
+    /**
+     * Returns the error for a security setting that nothing would read.
+     *
+     * @param name the key without the prefix of a listener
+     */
+    private static Optional<String> checkSecurity(
+            String key, String name, Map<String, String> values, Set<String> known) {
+        if (known.contains(name) || values.getOrDefault(key, "").isBlank()) {
+            return Optional.empty();
+        }
+        Optional<String> replacement = SecurityKeys.replacement(key);
+        if (replacement.isPresent()) {
+            return Optional.of("'" + key + "' is a setting of Bitnami's image; instead, set " + replacement.get());
+        }
+        if (!SecurityKeys.isAboutSecurity(name)
+                || isOwn(key)
+                || FormerKeys.advice(name).isPresent()
+                || StrayKeys.isStray(name, Set.of())
+                || SecurityKeys.hasPlugin(values)) {
+            return Optional.empty();
+        }
+        String prefix = key.substring(0, key.length() - name.length());
+        String advice = nearest(name, known)
+                .map(near -> "did you mean '" + prefix + near + "'?")
+                .orElse("remove it, or replace it with a key from docs/guides/security.md");
+        return Optional.of("'" + key + "' looks like a security setting, but is not a configuration key; " + advice
+                + (prefix.isEmpty() ? "" : " (in a variable's name, write '_' as '__' and '-' as '___')"));
     }
 
     private static boolean isOwn(String key) {

@@ -80,6 +80,12 @@ public final class ServerConfig {
                 endpoints(SocketServerConfigs.LISTENERS_CONFIG),
                 advertises() ? endpoints(ADVERTISED) : List.of());
         checkListeners();
+        all.addAll(new ListenerReferences(
+                        values,
+                        endpoints(SocketServerConfigs.LISTENERS_CONFIG),
+                        kafka.controllerListenerNames(),
+                        quorum.isBroker())
+                .check(advertises() ? endpoints(ADVERTISED) : List.of()));
         this.wal = WalSettings.of(kafka, storageUri());
         List.of(WalKeys.S3, WalKeys.EXPRESS).forEach(lane -> wal.pacing(kafka, lane));
         checkTakeover();
@@ -136,7 +142,7 @@ public final class ServerConfig {
         Map<String, String> configured = ConfigVariables.resolve(values);
         Map<String, String> all = new HashMap<>(MemoryDefaults.addTo(configured, directMemoryBytes, writerHeapMib));
         ServerConfig config = new ServerConfig(all, RenewableValues.of(values));
-        if (writerHeapMib == null || configured.containsKey(FreshetKeys.CACHE_TAIL_BYTES)) {
+        if (configured.containsKey(FreshetKeys.CACHE_TAIL_BYTES)) {
             return config;
         }
         long tailBytes = MemoryDefaults.tailForExistingWal(config, directMemoryBytes);
@@ -424,8 +430,9 @@ public final class ServerConfig {
                     key,
                     kafka.getList(key),
                     protocols.keySet().stream().map(ListenerName::value).collect(Collectors.toSet()));
+            boolean requireDistinctPorts = !key.equals(ADVERTISED);
             return org.apache.kafka.server.config.AbstractKafkaConfig.listenerListToEndPoints(
-                    kafka.getList(key), protocols);
+                    kafka.getList(key), protocols, requireDistinctPorts);
         } catch (IllegalArgumentException | ConfigException e) {
             throw new FreshetException(ErrorKind.INVALID, key + " cannot be parsed: " + e.getMessage(), e);
         }

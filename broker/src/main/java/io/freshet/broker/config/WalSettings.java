@@ -122,7 +122,9 @@ public record WalSettings(
                             + "=" + tailCacheBytes + " is too small for that"
                             + (least > 0 ? " plus " + least + " bytes for " + others : "")
                             + ". Increase it to at least "
-                            + (blockWalBytes + least));
+                            + (blockWalBytes + least)
+                            + ". If you have not set it, increase -XX:MaxDirectMemorySize or the memory limit"
+                            + " instead; its default follows them");
         }
         return new WalSettings(
                 lanes,

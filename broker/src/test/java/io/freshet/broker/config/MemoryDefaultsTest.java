@@ -78,6 +78,8 @@ class MemoryDefaultsTest {
                 .isEqualTo(224 * MIB);
         assertThat(ServerConfig.withMemory(given, 672 * MIB, 256L).tailCacheBytes())
                 .isEqualTo(336 * MIB);
+        assertThat(ServerConfig.withMemory(given, 1792 * MIB, null).tailCacheBytes())
+                .isEqualTo(config.tailCacheBytes());
         given.put(FreshetKeys.CACHE_TAIL_BYTES, Long.toString(600 * MIB));
         assertThat(ServerConfig.withMemory(given, 1792 * MIB, 512L).tailCacheBytes())
                 .isEqualTo(600 * MIB);
