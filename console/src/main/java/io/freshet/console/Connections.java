@@ -1,62 +1,122 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The open connections of a listener. At the limit, a new connection replaces the one that has waited longest for its client, so idle and
- * stalled clients cannot lock others out. Confined to the listener's event loop.
+ * The active connections of a listener: those that {@link ConnectionQueue} has passed on. At most half of them are persistent (kept alive), and
+ * at most a quarter process the first request of a connection. So neither idle clients nor blocked handlers can occupy the rest, which serves to
+ * read new requests and to reject them. A persistent connection is never closed in favor of another one, because its client may be sending a
+ * request at that moment. Confined to the listener's event loop.
  */
 final class Connections {
+    /** In addition to the limit. */
+    static final int RESERVED_FOR_PROBES = 32;
+
     private final int maxCount;
-    /** In the order in which their current requests began. */
-    private final Set<HttpConnection> open = new LinkedHashSet<>();
+    private final Set<HttpConnection> active = new HashSet<>();
+    private final Set<HttpConnection> persistent = new HashSet<>();
+    private final Set<HttpConnection> inFirstRequest = new HashSet<>();
+    /** Not persistent, and waiting for their clients; oldest first. */
+    private final Set<HttpConnection> slow = new LinkedHashSet<>();
+
+    private final AtomicLong rejectedCount = new AtomicLong();
+    private Runnable onRoom = () -> {};
 
     Connections(int maxCount) {
         this.maxCount = maxCount;
     }
 
-    /** Returns false if all connections are busy. */
-    boolean add(HttpConnection connection) {
-        if (open.size() >= maxCount) {
-            Optional<HttpConnection> replaced = replaceable();
-            if (replaced.isEmpty()) {
-                return false;
-            }
-            open.remove(replaced.get());
-            replaced.get().abort();
+    /** {@code listener} runs whenever there may be room for another connection or request. It must not call back. */
+    void onRoom(Runnable listener) {
+        onRoom = listener;
+    }
+
+    /** Returns whether another connection can be added, and evicts a slow one if that is necessary. */
+    boolean makeRoom() {
+        while (active.size() >= maxCount && !slow.isEmpty()) {
+            evict(slow.iterator().next());
         }
-        open.add(connection);
+        return active.size() < maxCount;
+    }
+
+    boolean hasRoomForProbe() {
+        return active.size() < maxCount + RESERVED_FOR_PROBES;
+    }
+
+    boolean hasRoomForRequest() {
+        return inFirstRequest.size() < maxCount / 4 || slowRequest().isPresent();
+    }
+
+    void add(HttpConnection connection) {
+        active.add(connection);
+    }
+
+    /** Returns false if the request must be rejected. */
+    boolean beginRequest(HttpConnection connection) {
+        if (persistent.contains(connection)) {
+            return true;
+        }
+        if (!hasRoomForRequest()) {
+            rejectedCount.incrementAndGet();
+            return false;
+        }
+        if (inFirstRequest.size() >= maxCount / 4) {
+            slowRequest().ifPresent(this::evict);
+        }
+        inFirstRequest.add(connection);
         return true;
     }
 
-    /**
-     * A new connection is anonymous until its first request is admitted. So a quarter of the connections is left to such clients; otherwise each
-     * would replace the previous one while others hold the rest, such as clients that wait for the check of a wrong password.
-     */
-    private Optional<HttpConnection> replaceable() {
-        if (open.stream().filter(HttpConnection::isWaitingAnonymously).count() > maxCount / 4) {
-            return oldest(HttpConnection::isWaitingAnonymously);
+    void endRequest(HttpConnection connection) {
+        if (inFirstRequest.remove(connection)) {
+            onRoom.run();
         }
-        return oldest(HttpConnection::isIdle)
-                .or(() -> oldest(HttpConnection::isHandledAnonymously))
-                .or(() -> oldest(HttpConnection::isWaitingAnonymously));
     }
 
-    private Optional<HttpConnection> oldest(Predicate<HttpConnection> condition) {
-        return open.stream().filter(condition).findFirst();
+    /** Returns whether the connection may stay open after its response. */
+    boolean keepAlive(HttpConnection connection) {
+        if (persistent.size() < maxCount / 2) {
+            persistent.add(connection);
+        }
+        return persistent.contains(connection);
     }
 
-    void markActive(HttpConnection connection) {
-        if (open.remove(connection)) {
-            open.add(connection);
+    void markSlow(HttpConnection connection) {
+        if (!persistent.contains(connection)) {
+            slow.add(connection);
+            onRoom.run();
         }
+    }
+
+    void markProgress(HttpConnection connection) {
+        slow.remove(connection);
+    }
+
+    private Optional<HttpConnection> slowRequest() {
+        return slow.stream().filter(inFirstRequest::contains).findFirst();
+    }
+
+    private void evict(HttpConnection connection) {
+        rejectedCount.incrementAndGet();
+        connection.closeWith(Rejections.BUSY);
+        remove(connection);
     }
 
     void remove(HttpConnection connection) {
-        open.remove(connection);
+        active.remove(connection);
+        persistent.remove(connection);
+        inFirstRequest.remove(connection);
+        slow.remove(connection);
+        onRoom.run();
+    }
+
+    /** Requests that were rejected, and slow connections that were evicted. Thread-safe. */
+    long rejectedCount() {
+        return rejectedCount.get();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.Localhost;
@@ -15,9 +16,8 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.HttpResponseEncoder;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -32,15 +32,24 @@ public final class ConsoleServer implements AutoCloseable {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
     private static final long MAX_BODY_BYTES_TOGETHER = Math.min(32L << 20, HEAP_BYTES / 16);
     private static final long MAX_UNSENT_BYTES_TOGETHER = Math.min(64L << 20, HEAP_BYTES / 8);
-    private static final int MAX_CONNECTIONS = 256;
+    /** Most of the file descriptors are left to Kafka clients and to storage. */
+    private static final int MAX_OPEN_CONNECTIONS =
+            (int) Math.max(256, Math.min(16_384, Math.min(HEAP_BYTES / (32 << 10), maxFileDescriptors() / 4)));
+    /** Each can hold about 100 KiB of headers and buffers outside the memory budgets. */
+    private static final int MAX_ACTIVE_CONNECTIONS =
+            (int) Math.min(MAX_OPEN_CONNECTIONS, Math.max(512, Math.min(1024, HEAP_BYTES >> 20)));
+
     private static final int CLOSE_TIMEOUT_MS = 2000;
 
     private final EventLoopGroup eventLoop = new NioEventLoopGroup(1, Threads.factory("freshet-console"));
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final WebRoutes routes;
     /** Signing for a handshake takes milliseconds, in which the event loop answers others. It has no thread before the first one. */
-    private final ExecutorService handshakes = Threads.pool("freshet-console-handshakes", 1, MAX_CONNECTIONS);
+    private final ExecutorService handshakes =
+            Threads.pool("freshet-console-handshakes", 1, 2 * MAX_ACTIVE_CONNECTIONS);
 
+    private final Connections active = new Connections(MAX_ACTIVE_CONNECTIONS);
+    private final ConnectionQueue queue;
     private final Channel listener;
 
     /**
@@ -49,7 +58,12 @@ public final class ConsoleServer implements AutoCloseable {
      * @param port 0 picks a free one
      * @param tls null for plain HTTP
      */
-    public record Address(String host, int port, @Nullable WebTls tls) {}
+    public record Address(String host, int port, @Nullable WebTls tls, AllowedHosts hosts) {
+        /** Without further host names. */
+        public Address(String host, int port, @Nullable WebTls tls) {
+            this(host, port, tls, AllowedHosts.LOCAL);
+        }
+    }
 
     private ConsoleServer(String key, Address where, HealthSource health, WebRoutes routes) {
         this.routes = routes;
@@ -58,14 +72,18 @@ public final class ConsoleServer implements AutoCloseable {
         boolean isLoopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
         HttpConnection.Shared shared = new HttpConnection.Shared(
                 routes,
-                new SiteCheck(isLoopback),
-                new Connections(MAX_CONNECTIONS),
+                new SiteCheck(isLoopback, where.hosts),
+                active,
                 new MemoryBudget(MAX_BODY_BYTES_TOGETHER),
-                new MemoryBudget(MAX_UNSENT_BYTES_TOGETHER));
+                new MemoryBudget(MAX_UNSENT_BYTES_TOGETHER),
+                new MemoryBudget(0)); // one response at a time
+        HttpProtocol protocol = new HttpProtocol(shared, where.tls, handshakes);
+        this.queue = new ConnectionQueue(MAX_OPEN_CONNECTIONS, active, routes, protocol, eventLoop.next());
+        // Netty's default accept backlog is the maximum that the kernel allows.
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoop)
                 .channel(NioServerSocketChannel.class)
-                .childHandler(new Initializer(shared, where.tls));
+                .childHandler(new Initializer());
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         this.listener = bound.channel();
         if (!bound.isSuccess()) {
@@ -113,6 +131,27 @@ public final class ConsoleServer implements AutoCloseable {
         return ((InetSocketAddress) listener.localAddress()).getPort();
     }
 
+    /** The number of open connections. Thread-safe. */
+    public int openConnections() {
+        return queue.openCount();
+    }
+
+    /** The number of connections whose request has not been read because the listener is busy. Thread-safe. */
+    public int waitingConnections() {
+        return queue.waitingCount();
+    }
+
+    /** The number of requests that were rejected because the listener was busy. Thread-safe. */
+    public long rejectedRequests() {
+        return active.rejectedCount();
+    }
+
+    private static long maxFileDescriptors() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : Long.MAX_VALUE;
+    }
+
     /** Stops listening and closes all connections, within a few seconds. */
     @Override
     public void close() {
@@ -129,30 +168,10 @@ public final class ConsoleServer implements AutoCloseable {
     }
 
     private final class Initializer extends ChannelInitializer<SocketChannel> {
-        private final HttpConnection.Shared shared;
-        private final @Nullable WebTls tls;
-
-        Initializer(HttpConnection.Shared shared, @Nullable WebTls tls) {
-            this.shared = shared;
-            this.tls = tls;
-        }
-
         @Override
         protected void initChannel(SocketChannel channel) {
             connections.add(channel);
-            if (tls != null) {
-                addTls(channel, tls);
-            }
-            RequestDecoder decoder = new RequestDecoder();
-            channel.pipeline().addLast(decoder, new HttpResponseEncoder(), new HttpConnection(shared, decoder));
-        }
-
-        private void addTls(SocketChannel channel, WebTls tls) {
-            InetSocketAddress client = channel.remoteAddress();
-            SslHandler handler =
-                    new SslHandler(tls.newEngine(client.getAddress(), client.getPort()), false, handshakes);
-            handler.setHandshakeTimeoutMillis(tls.handshakeTimeoutMs());
-            channel.pipeline().addLast(new PlainRequestNotice()).addLast(handler);
+            queue.add(channel);
         }
     }
 }

@@ -36,7 +36,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     static final int HEAD_TIMEOUT_SECONDS = 30;
     /** For each of the gate, the body, the handler and the response. */
     static final int TIMEOUT_SECONDS = 60;
-    /** After this time, a body or a response in transit yields its memory to other requests that need it. */
+    /** After this time, a client that is still sending or receiving yields its memory and its connection to others that need them. */
     static final int SLOW_SECONDS = 2;
 
     /** Extends the timeout of a large response. */
@@ -44,9 +44,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final int MAX_LINGER_SECONDS = 10;
 
-    /** What all connections of a listener share. */
+    /**
+     * What all connections of a listener share.
+     *
+     * @param probeResponses used for the response to a probe or scraper if {@code responses} is exhausted
+     */
     record Shared(
-            WebRoutes routes, SiteCheck check, Connections connections, MemoryBudget bodies, MemoryBudget responses) {}
+            WebRoutes routes,
+            SiteCheck check,
+            Connections connections,
+            MemoryBudget bodies,
+            MemoryBudget responses,
+            MemoryBudget probeResponses) {}
 
     private enum Phase {
         HEAD,
@@ -70,8 +79,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private @Nullable WebReply deferredRefusal;
 
     private boolean isRequestComplete;
-    private boolean hasAuthenticated;
-    private boolean hasResponded;
     private boolean hasReadInput;
 
     HttpConnection(Shared shared, RequestDecoder decoder) {
@@ -79,21 +86,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         this.decoder = decoder;
     }
 
-    /** Whether the client has had a response and has no request in progress. */
-    boolean isIdle() {
-        return (phase == Phase.HEAD && hasResponded) || phase == Phase.LINGER;
-    }
-
-    boolean isHandledAnonymously() {
-        return !hasAuthenticated && phase == Phase.HANDLER;
-    }
-
-    boolean isWaitingAnonymously() {
-        return !hasAuthenticated && phase != Phase.HANDLER;
+    /** Closes the connection immediately. An incomplete request gets {@code reply} first, as far as the socket takes it. */
+    void closeWith(WebReply reply) {
+        if (phase == Phase.BODY || (phase == Phase.HEAD && decoder.isInRequest())) {
+            respond(Objects.requireNonNullElse(deferredRefusal, reply));
+        }
+        abort();
     }
 
     /** Closes the socket immediately. A regular close would wait for TLS to flush to a client that may not read. */
-    void abort() {
+    private void abort() {
         enter(Phase.CLOSED);
         dropBody();
         ChannelHandlerContext first = context().pipeline().firstContext();
@@ -107,13 +109,19 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     @Override
-    public void channelActive(ChannelHandlerContext ctx) {
+    public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
-        if (shared.connections.add(this)) {
-            after(HEAD_TIMEOUT_SECONDS, this::abort);
-        } else {
-            abort();
-        }
+        shared.connections.add(this);
+        awaitHead();
+    }
+
+    private void awaitHead() {
+        after(SLOW_SECONDS, this::markSlow);
+        after(HEAD_TIMEOUT_SECONDS, () -> closeWith(Rejections.SLOW_HEAD));
+    }
+
+    private void markSlow() {
+        shared.connections.markSlow(this);
     }
 
     @Override
@@ -152,16 +160,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private CompletionStage<Passage> admit() {
-        Optional<WebReply> refusal =
-                head.route().options().acceptsAnyHost() ? Optional.empty() : shared.check.refusal(head.request());
+        Optional<WebReply> refusal = head.route().options().isProbe() ? Optional.empty() : refusal();
         return refusal.isPresent()
                 ? CompletableFuture.completedFuture(new Passage(head.request(), refusal.get()))
                 : head.route().gate().admit(head.request());
     }
 
+    private Optional<WebReply> refusal() {
+        return shared.check
+                .refusal(head.request())
+                .or(() -> shared.connections.beginRequest(this) ? Optional.empty() : Optional.of(Rejections.BUSY));
+    }
+
     private void onPassage(Passage passage) {
         head = head.admittedAs(passage.request());
-        hasAuthenticated |= head.isAuthenticated();
         deferredRefusal = passage.refusal();
         boolean isChunked = head.bodyBytes() == Incoming.CHUNKED;
         boolean isBodySkippable = head.bodyBytes() == 0
@@ -179,6 +191,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         enter(Phase.BODY);
         if (maxBytes > 0) {
             Runnable tooSlow = () -> respond(Rejections.SLOW_BODY);
+            after(SLOW_SECONDS, this::markSlow);
             after(TIMEOUT_SECONDS, tooSlow);
             if (deferredRefusal == null) {
                 body = new RequestBody(shared.bodies.newShare(head.isAuthenticated(), tooSlow), maxBytes);
@@ -261,20 +274,23 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (phase == Phase.CLOSED) {
             return;
         }
+        boolean wasHandled = phase == Phase.HANDLER;
         enter(Phase.RESPONSE);
-        boolean isKeptAlive = head.isKeptAlive() && isRequestComplete;
-        MemoryBudget.Share share = shared.responses.newShare(head.isAuthenticated(), this::abort);
-        FullHttpResponse response =
-                ReplyWriter.response(head, shared.routes.converted(head.request(), reply), isKeptAlive);
-        if (!share.growTo(response.content().readableBytes())) {
+        shared.connections.endRequest(this);
+        boolean isKeptAlive = head.isKeptAlive() && isRequestComplete && shared.connections.keepAlive(this);
+        FullHttpResponse response = encode(reply, wasHandled, isKeptAlive);
+        Optional<MemoryBudget.Share> share = reserve(response.content().readableBytes());
+        if (share.isEmpty()) {
             response.release();
-            response = ReplyWriter.response(
-                    head, shared.routes.converted(head.request(), Rejections.tooManyResponses(head)), isKeptAlive);
+            response = encode(Rejections.tooManyResponses(head), wasHandled, isKeptAlive);
         }
-        after(SLOW_SECONDS, share::markSlow);
+        after(SLOW_SECONDS, () -> {
+            share.ifPresent(MemoryBudget.Share::markSlow);
+            markSlow();
+        });
         after(Math.max(TIMEOUT_SECONDS, response.content().readableBytes() / MIN_BYTES_PER_SECOND), this::abort);
         context().writeAndFlush(response).addListener(written -> {
-            share.release();
+            share.ifPresent(MemoryBudget.Share::release);
             if (!written.isSuccess()) {
                 abort();
             } else if (phase == Phase.RESPONSE) {
@@ -283,21 +299,35 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         });
     }
 
+    private FullHttpResponse encode(WebReply reply, boolean wasHandled, boolean isKeptAlive) {
+        WebReply converted = shared.routes.converted(head.request(), reply);
+        return ReplyWriter.response(head, Rejections.withRetryAfter(converted, head, wasHandled), isKeptAlive);
+    }
+
+    private Optional<MemoryBudget.Share> reserve(int bytes) {
+        return reserve(shared.responses, bytes)
+                .or(() -> head.route().options().isProbe() ? reserve(shared.probeResponses, bytes) : Optional.empty());
+    }
+
+    private Optional<MemoryBudget.Share> reserve(MemoryBudget budget, int bytes) {
+        MemoryBudget.Share share = budget.newShare(head.isAuthenticated(), this::abort);
+        return share.growTo(bytes) ? Optional.of(share) : Optional.empty();
+    }
+
     private void onSent(boolean isKeptAlive) {
-        hasResponded = true;
         if (isKeptAlive) {
             enter(Phase.HEAD);
             head = Incoming.NONE;
             deferredRefusal = null;
             isRequestComplete = false;
-            shared.connections.markActive(this);
-            after(HEAD_TIMEOUT_SECONDS, this::abort);
+            awaitHead();
             decoder.resume();
         } else if (isRequestComplete) {
             enter(Phase.CLOSED);
             context().close();
         } else {
             enter(Phase.LINGER);
+            after(SLOW_SECONDS, this::markSlow);
             after(MAX_LINGER_SECONDS, this::abort);
             closeWhenSilent();
             decoder.discardInput();
@@ -322,6 +352,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private void enter(Phase next) {
         timers.forEach(timer -> timer.cancel(false));
         timers.clear();
+        shared.connections.markProgress(this);
         decoder.pause();
         if (phase != Phase.CLOSED) {
             phase = next;

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 final class Rejections {
     static final WebReply MALFORMED_URL = WebReply.text(400, "Malformed URL; check its percent-encoding");
     static final WebReply SLOW_BODY = WebReply.text(408, "The request body arrived too slowly; retry");
-    static final WebReply TOO_MANY_BODIES =
-            WebReply.text(503, "Too many large requests in flight; retry").with("Retry-After", "1");
+    static final WebReply SLOW_HEAD = WebReply.text(408, "The request headers arrived too slowly; retry");
+    static final WebReply BUSY = WebReply.text(503, "Too many concurrent requests; retry");
+    static final WebReply TOO_MANY_BODIES = WebReply.text(503, "Too many large requests in flight; retry");
     static final WebReply TIMED_OUT =
             WebReply.text(503, "The request timed out; if it modifies data, check whether it took effect");
     static final WebReply INTERNAL_ERROR = WebReply.text(500, "Internal error; see the server log");
@@ -30,11 +31,23 @@ final class Rejections {
         return WebReply.text(413, "The request body exceeds the limit of " + head.maxBodyBytes() + " bytes");
     }
 
+    /**
+     * Adds Retry-After if a retry is safe. Iceberg's clients retry even a commit after a 503 with this header, and would take the conflict with
+     * their own first attempt for a failure.
+     *
+     * @param wasHandled whether the request has reached its handler
+     */
+    static WebReply withRetryAfter(WebReply reply, Incoming head, boolean wasHandled) {
+        boolean hadNoEffect =
+                !wasHandled || Route.READ_METHODS.contains(head.request().method());
+        boolean isRetriable = reply.status() == 429 || (reply.status() == 503 && hadNoEffect);
+        return isRetriable && !reply.headers().containsKey("Retry-After") ? reply.with("Retry-After", "1") : reply;
+    }
+
     /** Replaces a response for which there is no memory. */
     static WebReply tooManyResponses(Incoming head) {
         return Route.READ_METHODS.contains(head.request().method())
                 ? WebReply.text(503, "Too many large responses in flight; retry")
-                        .with("Retry-After", "1")
                 : WebReply.text(503, "Too many large responses in flight; check whether the request took effect");
     }
 }

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.util.AsciiString;
 import java.util.List;
@@ -25,6 +26,7 @@ final class RequestDecoder extends HttpRequestDecoder {
     private boolean isPaused;
     private boolean isDiscarding;
     private boolean isDecoding;
+    private boolean isInRequest;
     private int headerCount;
 
     RequestDecoder() {
@@ -56,6 +58,11 @@ final class RequestDecoder extends HttpRequestDecoder {
         ctx.channel().config().setAutoRead(!isPaused);
     }
 
+    /** Whether a part of a request has arrived, but not its end. */
+    boolean isInRequest() {
+        return isInRequest;
+    }
+
     /** Reads and drops all further input. */
     void discardInput() {
         isDiscarding = true;
@@ -79,7 +86,11 @@ final class RequestDecoder extends HttpRequestDecoder {
         if (isDiscarding) {
             buffer.skipBytes(buffer.readableBytes());
         } else if (!isPaused) {
+            isInRequest |= buffer.isReadable();
             super.decode(ctx, buffer, out);
+            if (!out.isEmpty() && out.get(out.size() - 1) instanceof LastHttpContent) {
+                isInRequest = false;
+            }
         }
     }
 

@@ -20,14 +20,14 @@ public record Route(Set<String> methods, String template, WebGate gate, Options 
 
     /**
      * @param maxBodyBytes a larger body is rejected with 413
-     * @param acceptsAnyHost whether {@link SiteCheck} is skipped: probes and scrapers use host names that this server does not know
+     * @param isProbe whether the route serves probes, scrapers or static files. It is served during overload, and {@link SiteCheck} is skipped
      */
-    public record Options(int maxBodyBytes, boolean acceptsAnyHost) {
+    public record Options(int maxBodyBytes, boolean isProbe) {
         /** The largest body that any route can accept. */
         public static final int MAX_BODY_BYTES = 4 << 20;
 
         public static final Options DEFAULT = new Options(1024, false);
-        public static final Options ANY_HOST = new Options(DEFAULT.maxBodyBytes, true);
+        public static final Options PROBE = new Options(DEFAULT.maxBodyBytes, true);
 
         public Options {
             if (maxBodyBytes > MAX_BODY_BYTES) {
@@ -39,6 +39,6 @@ public record Route(Set<String> methods, String template, WebGate gate, Options 
 
     /** A read-only route that holds no cluster data and is served to everybody. */
     static Route open(String template, WebRoute handler) {
-        return new Route(READ_METHODS, template, WebGate.OPEN, Options.ANY_HOST, handler);
+        return new Route(READ_METHODS, template, WebGate.OPEN, Options.PROBE, handler);
     }
 }

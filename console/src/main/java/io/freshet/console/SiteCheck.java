@@ -1,31 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
-import io.netty.util.NetUtil;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Keeps other web sites, which a browser on this machine may have open, from reading or changing anything: by a name of their own that they
- * point to this machine (DNS rebinding), or by a form that they send here.
+ * Prevents web sites that a browser has open from reading or changing data: through a host name of their own that they point to this server
+ * (DNS rebinding), or through a form that they send here.
  *
- * @param isLoopback whether the listener is for this machine only; else its names cannot be known
+ * @param isLoopback whether the listener is bound to a loopback address
  */
-record SiteCheck(boolean isLoopback) {
-    /** The answer, if the request must not be served. */
+record SiteCheck(boolean isLoopback, AllowedHosts hosts) {
+    /** The response, if the request must not be served. */
     Optional<WebReply> refusal(WebRequest request) {
         String host = request.header("Host").orElse("");
-        if (isLoopback && !isOfThisMachine(host)) {
+        if (!hosts.contains(host) && (isLoopback || mayBeRebound(request))) {
             return Optional.of(WebReply.text(
                     403,
-                    "This server listens on the loopback interface only and rejects the host name " + host
-                            + "; open it as localhost, or configure the proxy to send Host: localhost"));
+                    "The host name " + host + " is rejected to prevent DNS rebinding; add it to http.allowed.hosts,"
+                            + " or use localhost or an IP address"));
         }
         boolean isReading = Route.READ_METHODS.contains(request.method());
         if (!isReading && !isOwnPage(request, host)) {
             return Optional.of(WebReply.text(403, "Cross-origin requests cannot modify data"));
         }
         return Optional.empty();
+    }
+
+    /**
+     * A page under a foreign name has no credentials for this server, and fails the certificate check of TLS. Clients other than browsers reach
+     * a listener on a network under names that it cannot know, and run no foreign code.
+     */
+    private boolean mayBeRebound(WebRequest request) {
+        return request.visitor().tls() == null && hosts.isAnonymous().getAsBoolean() && isFromBrowser(request);
+    }
+
+    /**
+     * Browsers add Origin to every write, but over plain HTTP they add neither it nor Sec-Fetch-Site to a read from the same origin. Some let a
+     * page replace User-Agent. A page can also replace Accept-Language, but cannot remove it. The fetch function of Node.js sends that header
+     * too, together with Sec-Fetch-Mode, which a page cannot set and a browser sends only with Sec-Fetch-Site.
+     */
+    private static boolean isFromBrowser(WebRequest request) {
+        return request.header("Origin").isPresent()
+                || request.header("Sec-Fetch-Site").isPresent()
+                || request.header("User-Agent").orElse("").contains("Gecko")
+                || (request.header("Accept-Language").isPresent()
+                        && request.header("Sec-Fetch-Mode").isEmpty());
     }
 
     /**
@@ -42,15 +61,5 @@ record SiteCheck(boolean isLoopback) {
                 || request.header("X-Forwarded-Host")
                         .filter(name -> origin.get().endsWith("://" + name))
                         .isPresent();
-    }
-
-    private static boolean isOfThisMachine(String host) {
-        int port = host.lastIndexOf(':');
-        String name = (port > host.lastIndexOf(']') ? host.substring(0, port) : host).toLowerCase(Locale.ROOT);
-        return name.isEmpty()
-                || name.equals("localhost")
-                || name.endsWith(".localhost")
-                || NetUtil.isValidIpV4Address(name)
-                || (name.startsWith("[") && NetUtil.isValidIpV6Address(name));
     }
 }

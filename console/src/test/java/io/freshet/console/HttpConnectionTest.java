@@ -27,7 +27,6 @@ class HttpConnectionTest {
     /** Each budget has room for one such body or response, but not for two. */
     private static final int LARGE = 60_000;
 
-    private static final int MAX_CONNECTIONS = 4;
     private static final String GET = "GET /small HTTP/1.1\r\n\r\n";
     private static final String GET_LARGE = "GET /large HTTP/1.1\r\n\r\n";
 
@@ -35,7 +34,12 @@ class HttpConnectionTest {
     private final MemoryBudget bodies = new MemoryBudget(100_000);
     private final MemoryBudget responses = new MemoryBudget(100_000);
     private final HttpConnection.Shared shared = new HttpConnection.Shared(
-            routes, new SiteCheck(false), new Connections(MAX_CONNECTIONS), bodies, responses);
+            routes,
+            new SiteCheck(false, AllowedHosts.LOCAL),
+            new Connections(100),
+            bodies,
+            responses,
+            new MemoryBudget(0));
     private final List<Client> clients = new ArrayList<>();
     private final CompletableFuture<WebReply> pendingReply = new CompletableFuture<>();
     private final CompletableFuture<Void> pendingGate = new CompletableFuture<>();
@@ -78,7 +82,9 @@ class HttpConnectionTest {
 
         String received() {
             isReading = true;
-            channel.flushOutbound();
+            if (channel.isOpen()) {
+                channel.flushOutbound();
+            }
             StringBuilder text = new StringBuilder();
             for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
                 text.append(part.toString(StandardCharsets.US_ASCII));
@@ -134,6 +140,7 @@ class HttpConnectionTest {
         for (int i = 0; i < 3; i++) {
             client.send("X-Header: slow\r\n").pass(HEAD_TIMEOUT_SECONDS / 3);
         }
+        assertThat(client.received()).startsWith("HTTP/1.1 408");
         assertThat(client.channel.isOpen()).isFalse();
     }
 
@@ -270,37 +277,29 @@ class HttpConnectionTest {
     }
 
     @Test
-    void anonymousRequestsInProgressDoNotLockOthersOut() {
-        for (int i = 0; i < MAX_CONNECTIONS; i++) {
-            new Client().send("GET /slow-handler HTTP/1.1\r\n\r\n");
-        }
-        assertThatTwoNewClientsAreServed();
+    void anIdleConnectionIsClosedWithoutAnotherResponse() {
+        Client client = new Client().send(GET);
+        client.received();
+        client.pass(HEAD_TIMEOUT_SECONDS);
+        assertThat(client.channel.isOpen()).isFalse();
+        assertThat(client.channel.outboundMessages()).isEmpty();
     }
 
     @Test
-    void idleUsersDoNotLockOthersOut() {
-        for (int i = 0; i < MAX_CONNECTIONS; i++) {
-            new Client().send("GET /user HTTP/1.1\r\n\r\n");
-        }
-        assertThatTwoNewClientsAreServed();
-    }
-
-    private void assertThatTwoNewClientsAreServed() {
-        for (Client client : List.of(new Client(), new Client())) {
-            assertThat(client.channel.isOpen()).isTrue();
-            assertThat(client.send(GET).received()).startsWith("HTTP/1.1 200");
-        }
+    void aScraperIsServedWhileOthersHoldAllResponseMemory() {
+        routes.add(Route.open("/metrics", request -> completedFuture(WebReply.text(200, "x".repeat(LARGE)))));
+        new Client().stalled().send(GET_LARGE);
+        assertThat(new Client().send("GET /metrics HTTP/1.1\r\n\r\n").received())
+                .startsWith("HTTP/1.1 200");
     }
 
     @Test
-    void aNewConnectionReplacesTheOldestAnonymousOneThatWaits() {
-        Client user = new Client().send("GET /user HTTP/1.1\r\n\r\n");
-        Client busy = new Client().send("GET /slow-handler HTTP/1.1\r\n\r\n");
-        Client oldest = new Client().send("GET /sm");
-        Client newer = new Client();
-
-        assertThat(new Client().send(GET).received()).startsWith("HTTP/1.1 200");
-        assertThat(oldest.channel.isOpen()).isFalse();
-        assertThat(List.of(user, busy, newer)).allMatch(client -> client.channel.isOpen());
+    void onlyARequestWithoutEffectGetsRetryAfter() {
+        add("/unavailable", WebGate.OPEN, request -> completedFuture(WebReply.text(503, "outcome unknown")));
+        assertThat(new Client().send("GET /unavailable HTTP/1.1\r\n\r\n").received())
+                .contains("Retry-After");
+        assertThat(new Client().send(post("/unavailable", 1, 1)).received())
+                .startsWith("HTTP/1.1 503")
+                .doesNotContain("Retry-After");
     }
 }

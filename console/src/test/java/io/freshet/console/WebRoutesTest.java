@@ -106,7 +106,7 @@ class WebRoutesTest {
     void otherWebSitesReadAndChangeNothing() throws Exception {
         assertThat(answer("GET /echo", "Host: other.example:8080\r\n", ""))
                 .startsWith("HTTP/1.1 403")
-                .contains("open it as localhost");
+                .contains("http.allowed.hosts");
         assertThat(answer("POST /echo", "Host: localhost:1\r\nOrigin: http://other.example\r\n", ""))
                 .startsWith("HTTP/1.1 403");
         assertThat(answer("POST /echo", "Host: localhost:1\r\nOrigin: http://localhost:1\r\n", ""))

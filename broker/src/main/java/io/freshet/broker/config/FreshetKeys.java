@@ -40,6 +40,7 @@ public final class FreshetKeys {
     public static final String WAL_CAPACITY_BYTES = "wal.capacity.bytes";
     public static final String METADATA_MIRROR = MirrorMode.CONFIG;
     public static final String HTTP_LISTENER = "http.listener";
+    public static final String HTTP_ALLOWED_HOSTS = "http.allowed.hosts";
     public static final String HTTP_LOGIN = "http.login";
     public static final String REGISTRY_LISTENER = "registry.listener";
     public static final String REGISTRY_ACCESS = "registry.access";
@@ -250,6 +251,17 @@ public final class FreshetKeys {
                     "The PEM file with the private key, if ssl.keystore.type is PEM and the file at"
                             + " ssl.keystore.location contains only the certificate chain. Like Kafka's ssl keys, it"
                             + " can have the prefix of a listener.")
+            .define(
+                    HTTP_ALLOWED_HOSTS,
+                    ConfigDef.Type.LIST,
+                    "",
+                    HttpHostNames.VALIDATOR,
+                    MEDIUM,
+                    "The host names that http.listener and registry.listener accept in addition to localhost, IP"
+                            + " addresses, and this node's own and advertised names. *.example.com matches a domain,"
+                            + " and * matches any name. To prevent DNS rebinding, a listener with neither"
+                            + " authentication nor TLS rejects other names from browsers, and a loopback listener"
+                            + " rejects them from all clients.")
             .define(
                     HTTP_LOGIN,
                     STRING,

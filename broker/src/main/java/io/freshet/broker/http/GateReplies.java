@@ -32,7 +32,7 @@ final class GateReplies {
         String message = String.valueOf(known.getMessage());
         return switch (known.kind()) {
             case DENIED -> login(request, errors, message);
-            case THROTTLED -> errors.reply(429, message).with("Retry-After", "1");
+            case THROTTLED -> errors.reply(429, message);
             default -> errors.replyTo(request, known);
         };
     }

@@ -24,9 +24,11 @@ import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.SaslMechanisms.Identity;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -59,6 +61,8 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
     private final String salt;
 
     private final AtomicLong credentialChanges = new AtomicLong();
+    /** Concurrent requests with the same credentials share one check. */
+    private final Map<Check, CompletableFuture<Optional<KafkaPrincipal>>> checksInFlight = new ConcurrentHashMap<>();
 
     private volatile @Nullable Served served;
     private volatile @Nullable Peers peers;
@@ -81,6 +85,9 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
 
     /** @param logins null where nobody is asked for a login */
     private record Served(@Nullable Logins logins, Rights rights) {}
+
+    /** Failures are counted and audited per address. A check does not serve requests that arrive after a credential has changed. */
+    private record Check(String headerHash, InetAddress address, long credentialChanges) {}
 
     public HttpGate(HttpLogin login, Parts parts) {
         this.login = login;
@@ -138,6 +145,12 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
     public boolean asksForLogin() {
         Served now = served;
         return now != null && now.logins != null;
+    }
+
+    /** Whether data is served without authentication. False until the node serves data at all. */
+    public boolean isAnonymous() {
+        Served now = served;
+        return now != null && now.logins == null;
     }
 
     /** The gate of a route. Denied requests get a response in the route's error format. */
@@ -203,6 +216,7 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
         if (Credentials.isBasic(header)) {
             return cached(
                     header,
+                    address,
                     () -> logins.withPassword(Credentials.ofBasic(header).readings(), address));
         }
         Optional<KafkaPrincipal> session =
@@ -213,7 +227,7 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
         Optional<KafkaPrincipal> certificate = userOfCertificate(request.visitor());
         return bearerToken(request)
                 .filter(token -> certificate.isEmpty() || logins.validates(token))
-                .map(token -> cached(header, () -> logins.withToken(token, address)))
+                .map(token -> cached(header, address, () -> logins.withToken(token, address)))
                 .orElseGet(() -> CompletableFuture.completedFuture(certificate));
     }
 
@@ -226,13 +240,31 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
     }
 
     private CompletableFuture<Optional<KafkaPrincipal>> cached(
-            String header, Supplier<CompletableFuture<Authenticated>> check) {
+            String header, InetAddress address, Supplier<CompletableFuture<Authenticated>> check) {
         String key = salt + header;
         Optional<KafkaPrincipal> known = headers.find(key);
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known);
         }
-        long changesBefore = credentialChanges.get();
+        Check id = new Check(Sessions.hash(key), address, credentialChanges.get());
+        CompletableFuture<Optional<KafkaPrincipal>> shared = new CompletableFuture<>();
+        CompletableFuture<Optional<KafkaPrincipal>> earlier = checksInFlight.putIfAbsent(id, shared);
+        if (earlier != null) {
+            return earlier;
+        }
+        var unused = checkAndCache(key, id.credentialChanges, check).whenComplete((user, error) -> {
+            checksInFlight.remove(id);
+            if (error == null) {
+                shared.complete(user);
+            } else {
+                shared.completeExceptionally(error);
+            }
+        });
+        return shared;
+    }
+
+    private CompletableFuture<Optional<KafkaPrincipal>> checkAndCache(
+            String key, long changesBefore, Supplier<CompletableFuture<Authenticated>> check) {
         try {
             return check.get().thenApply(caller -> {
                 headers.begin(key, caller.user(), caller.identity());
@@ -241,7 +273,7 @@ public final class HttpGate implements MetadataNode.ImageListener, AutoCloseable
                 }
                 return Optional.of(caller.identity().principal());
             });
-        } catch (FreshetException e) {
+        } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }

@@ -68,11 +68,11 @@ public final class HttpRoutes {
 
     /** For routes that accept bodies larger than 1 KiB. */
     public HttpRoutes withBodyLimit(int maxBodyBytes) {
-        return new HttpRoutes(router, gate, new Route.Options(maxBodyBytes, options.acceptsAnyHost()), errors);
+        return new HttpRoutes(router, gate, new Route.Options(maxBodyBytes, options.isProbe()), errors);
     }
 
-    /** For routes of scrapers, which use host names that this server does not know. */
-    public HttpRoutes withAnyHost() {
+    /** For routes of scrapers, which are served under any host name and during overload. */
+    public HttpRoutes forScrapers() {
         return new HttpRoutes(router, gate, new Route.Options(options.maxBodyBytes(), true), errors);
     }
 

@@ -27,8 +27,8 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
  * futures fail with DENIED for invalid credentials, and with THROTTLED after too many of them. Thread-safe.
  */
 final class Logins implements AutoCloseable {
-    /** As many as the console has connections, each of which waits for its response. */
-    private static final int MAX_WAITING = 256;
+    /** More than the requests that the two HTTP listeners can have in progress. */
+    private static final int MAX_WAITING = 2048;
 
     private static final int MAX_NAME_LENGTH = 200;
     private static final String WRONG_PASSWORD = "Wrong user or password";

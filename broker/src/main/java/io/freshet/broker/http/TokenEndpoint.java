@@ -135,7 +135,7 @@ public record TokenEndpoint(HttpGate gate) {
             String message = String.valueOf(failure.getMessage());
             return switch (failure.kind()) {
                 case DENIED -> error(deniedStatus, code, message);
-                case THROTTLED -> error(429, code, message).with("Retry-After", "1");
+                case THROTTLED -> error(429, code, message);
                 default -> throw failure;
             };
         });

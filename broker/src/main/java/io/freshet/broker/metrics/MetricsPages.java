@@ -54,8 +54,8 @@ public final class MetricsPages implements AutoCloseable {
     }
 
     public void addTo(HttpRoutes routes) {
-        routes.withAnyHost().get("/metrics", Permission.METRICS, call -> answer(Series.Page.MAIN));
-        routes.withAnyHost().get("/metrics/partitions", Permission.METRICS, call -> answer(Series.Page.PARTITIONS));
+        routes.forScrapers().get("/metrics", Permission.METRICS, call -> answer(Series.Page.MAIN));
+        routes.forScrapers().get("/metrics/partitions", Permission.METRICS, call -> answer(Series.Page.PARTITIONS));
     }
 
     CompletionStage<WebReply> answer(Series.Page page) {

@@ -45,6 +45,11 @@ final class OwnMeters {
                         freshet_fetch_bytes_total | | Record bytes in fetch responses
                         freshet_fetch_unanswered | | Fetch requests waiting for records
                         """),
+                part("HTTP listeners", """
+                        freshet_http_connections | listener | Open connections of `http.listener` or `registry.listener`
+                        freshet_http_waiting | listener | Connections whose first request is waiting because the listener is busy
+                        freshet_http_rejected_total | listener | Requests that were rejected, and slow connections that were closed, because the listener was busy
+                        """),
                 part("TLS and connections between brokers", """
                         freshet_tls_certificate_expiry_seconds | listener | Time until the first certificate of the listener's chain expires; negative afterward
                         freshet_tls_certificate_validity_seconds | listener | Length of that certificate's validity period

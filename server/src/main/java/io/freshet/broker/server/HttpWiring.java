@@ -5,6 +5,7 @@ import io.freshet.broker.api.Rights;
 import io.freshet.broker.authentication.HttpMechanisms;
 import io.freshet.broker.authentication.HttpTls;
 import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.HttpHostNames;
 import io.freshet.broker.config.HttpTokenSettings;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.http.HttpGate;
@@ -14,10 +15,12 @@ import io.freshet.broker.http.RegistryRoutes;
 import io.freshet.broker.metrics.MetricsPages;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.console.AllowedHosts;
 import io.freshet.console.ConsoleServer;
 import io.freshet.console.HealthSource;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -73,6 +76,9 @@ final class HttpWiring {
                                 address(config.registryListener(), tls),
                                 health,
                                 registryRoutes.newRouter(gate))));
+        listener.ifPresent(server -> bindListenerMetrics(runtime.meters(), FreshetKeys.HTTP_LISTENER, server));
+        registryListener.ifPresent(
+                server -> bindListenerMetrics(runtime.meters(), FreshetKeys.REGISTRY_LISTENER, server));
     }
 
     /** Serves the probes, the metrics and the console's files. Other paths get 503 until their routes are added. */
@@ -93,13 +99,22 @@ final class HttpWiring {
         opened.add("gc metrics", new JvmGcMetrics()).bindTo(meters);
     }
 
-    private static ConsoleServer.Address address(String listener, @Nullable HttpTls tls) {
+    private static void bindListenerMetrics(MeterRegistry meters, String key, ConsoleServer server) {
+        Tags tags = Tags.of("listener", key);
+        meters.gauge("freshet.http.connections", tags, server, ConsoleServer::openConnections);
+        meters.gauge("freshet.http.waiting", tags, server, ConsoleServer::waitingConnections);
+        meters.more().counter("freshet.http.rejected", tags, server, ConsoleServer::rejectedRequests);
+    }
+
+    private ConsoleServer.Address address(String listener, @Nullable HttpTls tls) {
         int colon = listener.lastIndexOf(':');
         try {
+            String host = listener.substring(0, colon);
             return new ConsoleServer.Address(
-                    listener.substring(0, colon),
+                    host,
                     Integer.parseInt(listener.substring(colon + 1)),
-                    tls == null ? null : tls::newEngine);
+                    tls == null ? null : tls::newEngine,
+                    new AllowedHosts(HttpHostNames.of(config, host), gate::isAnonymous));
         } catch (IndexOutOfBoundsException | NumberFormatException e) {
             throw new FreshetException(
                     ErrorKind.INVALID, "http.listener=" + listener + " is not host:port, such as 127.0.0.1:8080", e);
