@@ -300,6 +300,12 @@ public final class QuorumNode implements MetadataNode {
         return log.leaderAndEpoch().isLeader(log.nodeId());
     }
 
+    /** Whether the last voter set contains this node with its directory ID, and is committed. From any thread. */
+    public boolean isCommittedVoter() {
+        OptionalLong offset = log.ownVoterSetOffset();
+        return offset.isPresent() && offset.getAsLong() <= state.appliedOffset();
+    }
+
     /** The last contact with a leader; empty if there was none. A leader that loses its majority resigns. From any thread. */
     public Optional<QuorumContact> contact(long nowNs) {
         OptionalLong own = log.highWatermark();

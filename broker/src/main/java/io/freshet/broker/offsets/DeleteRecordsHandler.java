@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -35,22 +36,28 @@ import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.apache.kafka.common.requests.DeleteRecordsResponse;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
-/** Serves DeleteRecords: moves log starts up, answers when that is durable. Safe for use by many threads. */
+/** Serves DeleteRecords: moves log starts up, and responds when that is committed and mirrored. Safe for use by many threads. */
 public final class DeleteRecordsHandler implements RequestHandler {
     private final LedPartitions<PartitionQueries> partitions;
     private final Rights rights;
     private final Function<String, LogConfig> topicConfigs;
+    private final Supplier<CompletableFuture<Void>> mirrored;
     private final Scheduler scheduler;
 
-    /** @param scheduler ends waits at the request's own time limit */
+    /**
+     * @param mirrored completes when the metadata mirror contains what this node has applied
+     * @param scheduler ends waits at the request's own time limit
+     */
     public DeleteRecordsHandler(
             LedPartitions<PartitionQueries> partitions,
             Function<String, LogConfig> topicConfigs,
+            Supplier<CompletableFuture<Void>> mirrored,
             Scheduler scheduler,
             Rights rights) {
         this.partitions = partitions;
         this.rights = rights;
         this.topicConfigs = topicConfigs;
+        this.mirrored = mirrored;
         this.scheduler = scheduler;
     }
 
@@ -129,9 +136,11 @@ public final class DeleteRecordsHandler implements RequestHandler {
                 throw new OffsetOutOfRangeException(
                         "Offset " + requestedOffset + " of " + id + " is outside the range 0.." + highWatermark);
             }
-            return offset <= log.logStartOffset()
+            CompletableFuture<Long> start = offset <= log.logStartOffset()
                     ? CompletableFuture.completedFuture(log.logStartOffset())
                     : log.trim(offset).thenApply(done -> log.logStartOffset());
+            // A start that has already moved may not be mirrored either: this can be a retry, or follow retention.
+            return start.thenCompose(lowWatermark -> mirrored.get().thenApply(done -> lowWatermark));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -44,8 +44,9 @@ class OffsetApisTest {
     private final ScriptedPartitions partitions = new ScriptedPartitions();
     private final ManualScheduler scheduler = new ManualScheduler();
     private final Map<String, String> config = new HashMap<>();
-    private final DeleteRecordsHandler deleteRecords =
-            new DeleteRecordsHandler(partitions.led(), topic -> new LogConfig(config), scheduler, Rights.ALL);
+    private CompletableFuture<Void> mirrored = CompletableFuture.completedFuture(null);
+    private final DeleteRecordsHandler deleteRecords = new DeleteRecordsHandler(
+            partitions.led(), topic -> new LogConfig(config), () -> mirrored, scheduler, Rights.ALL);
     private final ScriptedPartition partition = partitions.open("a");
 
     @AfterEach
@@ -138,6 +139,24 @@ class OffsetApisTest {
         partition.trimResult.complete(null);
         assertThat(result(third, "a").lowWatermark()).isEqualTo(1);
         assertThat(scheduler.taskCount()).isZero();
+    }
+
+    @Test
+    void aDeletionAndItsRetryWaitForTheMetadataMirror() {
+        partition.add(batch(0, 1, 1)).advance();
+        mirrored = new CompletableFuture<>();
+
+        FakeRequest first = delete("a", 1);
+        FakeRequest retry = delete("a", 1);
+        assertThat(partition.trims).containsExactly(1L);
+        assertThat(first.isAnswered()).isFalse();
+        assertThat(retry.isAnswered()).isFalse();
+        mirrored.complete(null);
+        assertThat(result(first, "a").lowWatermark()).isEqualTo(1);
+        assertThat(result(retry, "a").lowWatermark()).isEqualTo(1);
+
+        mirrored = CompletableFuture.failedFuture(new FreshetException(ErrorKind.UNAVAILABLE, "no leader"));
+        assertThat(deleteError("a", 2)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test

@@ -127,7 +127,10 @@ class EveryApiIsGuardedTest {
                         RIGHTS));
         router.register(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(led, RIGHTS));
         router.register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(led, RIGHTS));
-        router.register(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(led, broker.topicConfigs, scheduler, RIGHTS));
+        router.register(
+                ApiKeys.DELETE_RECORDS,
+                new DeleteRecordsHandler(
+                        led, broker.topicConfigs, () -> CompletableFuture.completedFuture(null), scheduler, RIGHTS));
         TELEMETRY.register(router);
         router.register(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(led, RIGHTS));
     }

@@ -15,6 +15,7 @@ public final class AclCommandTypes {
     public static final CommandType<CreateAclsRequestData, CreateAclsResponseData> CREATE_ACLS = CommandType.of(
                     92,
                     "createAcls",
+                    MirrorWait.BEST_EFFORT,
                     Codec.of(
                             (out, request) -> out.writeMessage(request, VERSION),
                             in -> in.readMessage(new CreateAclsRequestData(), VERSION)),
@@ -26,6 +27,7 @@ public final class AclCommandTypes {
     public static final CommandType<DeleteAclsRequestData, DeleteAclsResponseData> DELETE_ACLS = CommandType.of(
             93,
             "deleteAcls",
+            MirrorWait.BEST_EFFORT,
             Codec.of(
                     (out, request) -> out.writeMessage(request, VERSION),
                     in -> in.readMessage(new DeleteAclsRequestData(), VERSION)),

@@ -19,14 +19,14 @@ public final class BalanceCommandTypes {
     private static final long DESCRIBE_WITHIN_MS = 10_000;
 
     public static final CommandType<LoadReport, Done> REPORT_LOADS = CommandType.doing(
-                    28, "reportLoads", reports(false))
+                    28, "reportLoads", MirrorWait.NONE, reports(false))
             .repeatable()
             .notLogged()
             .within(REPORT_WITHIN_MS);
 
     /** With home zones, which controllers know from {@code freshet.version} 4. */
     public static final CommandType<LoadReport, Done> REPORT_ZONE_LOADS = CommandType.doing(
-                    31, "reportZoneLoads", reports(true))
+                    31, "reportZoneLoads", MirrorWait.NONE, reports(true))
             .repeatable()
             .notLogged()
             .within(REPORT_WITHIN_MS);
@@ -34,6 +34,7 @@ public final class BalanceCommandTypes {
     public static final CommandType<Done, BalanceDescription> DESCRIBE_BALANCE = CommandType.of(
                     29,
                     "describeBalance",
+                    MirrorWait.NONE,
                     Codec.nothing(Done.DONE),
                     Codec.of(BalanceCommandTypes::writeDescription, BalanceCommandTypes::readDescription))
             .repeatable()

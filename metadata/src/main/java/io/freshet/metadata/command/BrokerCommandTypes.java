@@ -21,6 +21,7 @@ public final class BrokerCommandTypes {
     public static final CommandType<BrokerSpec, RegisteredBroker> REGISTER_BROKER = CommandType.of(
                     20,
                     "registerBroker",
+                    MirrorWait.REQUIRED,
                     Codec.of(BrokerCommandTypes::writeSpec, BrokerCommandTypes::readSpec),
                     Codec.of(
                             (out, made) -> {
@@ -30,20 +31,25 @@ public final class BrokerCommandTypes {
                             in -> new RegisteredBroker(in.readLong(), in.readLong())))
             .repeatable();
 
-    public static final CommandType<Process, IdRange> ALLOCATE_PRODUCER_IDS =
-            CommandType.of(21, "allocateProducerIds", Process.CODEC, ID_RANGE).repeatable();
+    public static final CommandType<Process, IdRange> ALLOCATE_PRODUCER_IDS = CommandType.of(
+                    21, "allocateProducerIds", MirrorWait.NONE, Process.CODEC, ID_RANGE)
+            .repeatable();
 
-    public static final CommandType<Done, Done> BARRIER =
-            CommandType.doing(80, "barrier", Codec.nothing(Done.DONE)).repeatable();
+    public static final CommandType<Done, Done> BARRIER = CommandType.doing(
+                    80, "barrier", MirrorWait.NONE, Codec.nothing(Done.DONE))
+            .repeatable();
 
     private static final Codec<Long> LONG = Codec.of(CommandWriter::writeLong, CommandReader::readLong);
 
     /** Asks for the log below an offset to be mirrored now. Returns at once, with the offset below which the caller need not wait. */
-    public static final CommandType<Long, Long> AWAIT_MIRROR =
-            CommandType.of(81, "awaitMirror", LONG, LONG).repeatable().notLogged();
+    public static final CommandType<Long, Long> AWAIT_MIRROR = CommandType.of(
+                    81, "awaitMirror", MirrorWait.NONE, LONG, LONG)
+            .repeatable()
+            .notLogged();
 
-    public static final CommandType<Long, Long> SKIP_PRODUCER_IDS =
-            CommandType.of(72, "skipProducerIds", LONG, LONG).repeatable();
+    public static final CommandType<Long, Long> SKIP_PRODUCER_IDS = CommandType.of(
+                    72, "skipProducerIds", MirrorWait.REQUIRED, LONG, LONG)
+            .repeatable();
 
     public static final List<CommandType<?, ?>> ALL =
             List.of(REGISTER_BROKER, ALLOCATE_PRODUCER_IDS, BARRIER, AWAIT_MIRROR, SKIP_PRODUCER_IDS);

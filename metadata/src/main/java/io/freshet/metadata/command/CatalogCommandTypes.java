@@ -18,6 +18,7 @@ public final class CatalogCommandTypes {
         return CommandType.of(
                         number,
                         name,
+                        MirrorWait.BEST_EFFORT,
                         Codec.<List<EntryChange>>of(
                                 (out, changes) -> out.writeList(changes, (to, change) -> {
                                     to.writeString(change.name());

@@ -22,6 +22,7 @@ public final class FeatureCommandTypes {
     public static final CommandType<UpdateFeaturesRequestData, ApiError> UPDATE_FEATURES = CommandType.of(
                     90,
                     "updateFeatures",
+                    MirrorWait.BEST_EFFORT,
                     Codec.of(
                             (out, request) -> out.writeMessage(request, UPDATE_VERSION),
                             in -> in.readMessage(new UpdateFeaturesRequestData(), UPDATE_VERSION)),
@@ -31,6 +32,7 @@ public final class FeatureCommandTypes {
     public static final CommandType<ControllerSpec, Done> REGISTER_CONTROLLER = CommandType.doing(
                     91,
                     "registerController",
+                    MirrorWait.NONE,
                     Codec.of(
                             (CommandWriter out, ControllerSpec spec) -> {
                                 out.writeInt(spec.nodeId());
@@ -46,7 +48,10 @@ public final class FeatureCommandTypes {
             .repeatable();
 
     public static final CommandType<Integer, Done> UNREGISTER_CONTROLLER = CommandType.doing(
-            99, "unregisterController", Codec.<Integer>of(CommandWriter::writeInt, CommandReader::readInt));
+            99,
+            "unregisterController",
+            MirrorWait.BEST_EFFORT,
+            Codec.<Integer>of(CommandWriter::writeInt, CommandReader::readInt));
 
     public static final List<CommandType<?, ?>> ALL =
             List.of(UPDATE_FEATURES, REGISTER_CONTROLLER, UNREGISTER_CONTROLLER);

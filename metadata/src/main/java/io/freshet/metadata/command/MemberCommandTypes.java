@@ -25,6 +25,7 @@ public final class MemberCommandTypes {
     public static final CommandType<BrokerHeartbeat, HeartbeatAnswer> HEARTBEAT = CommandType.of(
                     22,
                     "heartbeat",
+                    MirrorWait.NONE,
                     Codec.of(MemberCommandTypes::writeHeartbeat, MemberCommandTypes::readHeartbeat),
                     Codec.of(MemberCommandTypes::writeAnswer, MemberCommandTypes::readAnswer))
             .repeatable()
@@ -36,6 +37,7 @@ public final class MemberCommandTypes {
             ALTER_PARTITION_REASSIGNMENTS = CommandType.of(
                     23,
                     "alterPartitionReassignments",
+                    MirrorWait.BEST_EFFORT,
                     Codec.of(
                             (out, request) -> out.writeMessage(request, REASSIGN_VERSION),
                             in -> in.readMessage(new AlterPartitionReassignmentsRequestData(), REASSIGN_VERSION)),
@@ -46,6 +48,7 @@ public final class MemberCommandTypes {
     public static final CommandType<ElectLeadersRequestData, ElectLeadersResponseData> ELECT_LEADERS = CommandType.of(
             24,
             "electLeaders",
+            MirrorWait.BEST_EFFORT,
             Codec.of(
                     (out, request) -> out.writeMessage(request, ELECT_VERSION),
                     in -> in.readMessage(new ElectLeadersRequestData(), ELECT_VERSION)),
@@ -56,6 +59,7 @@ public final class MemberCommandTypes {
     public static final CommandType<HandOver, List<Boolean>> HAND_OVER = CommandType.of(
             25,
             "handOver",
+            MirrorWait.NONE,
             Codec.of(HandOver::write, HandOver::read),
             Codec.<List<Boolean>>of(
                     (out, moved) -> out.writeList(moved, CommandWriter::writeBoolean),
@@ -64,6 +68,7 @@ public final class MemberCommandTypes {
     public static final CommandType<Drain, Done> DRAIN_BROKER = CommandType.doing(
                     26,
                     "drainBroker",
+                    MirrorWait.BEST_EFFORT,
                     Codec.of(
                             (CommandWriter out, Drain drain) -> {
                                 out.writeInt(drain.brokerId);
@@ -73,11 +78,15 @@ public final class MemberCommandTypes {
             .repeatable();
 
     public static final CommandType<Integer, Done> UNREGISTER_BROKER = CommandType.doing(
-            27, "unregisterBroker", Codec.<Integer>of(CommandWriter::writeInt, CommandReader::readInt));
+            27,
+            "unregisterBroker",
+            MirrorWait.BEST_EFFORT,
+            Codec.<Integer>of(CommandWriter::writeInt, CommandReader::readInt));
 
     public static final CommandType<Lanes, Done> NOTE_LANES = CommandType.doing(
                     30,
                     "noteLanes",
+                    MirrorWait.NONE,
                     Codec.of(
                             (CommandWriter out, Lanes noted) -> {
                                 Process.write(out, noted.source);

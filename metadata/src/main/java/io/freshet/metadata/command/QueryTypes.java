@@ -15,6 +15,7 @@ public final class QueryTypes {
     public static final CommandType<ManifestQuery, ManifestPages> READ_MANIFESTS = CommandType.of(
                     46,
                     "readManifests",
+                    MirrorWait.NONE,
                     Codec.of(QueryTypes::writeQuery, QueryTypes::readQuery),
                     Codec.of(QueryTypes::writePages, QueryTypes::readPages))
             .repeatable();
@@ -22,6 +23,7 @@ public final class QueryTypes {
     public static final CommandType<ObjectsAfter, List<LiveObject>> READ_OBJECTS = CommandType.of(
                     47,
                     "readObjects",
+                    MirrorWait.NONE,
                     Codec.of(
                             (out, asked) -> {
                                 out.writeLong(asked.objectId);
@@ -41,6 +43,7 @@ public final class QueryTypes {
     public static final CommandType<Integer, List<RetiredObject>> READ_RETIRED_OBJECTS = CommandType.of(
                     48,
                     "readRetiredObjects",
+                    MirrorWait.NONE,
                     Codec.of(CommandWriter::writeInt, CommandReader::readInt),
                     Codec.<List<RetiredObject>>of(
                             (out, objects) -> out.writeList(objects, (to, object) -> {
@@ -53,6 +56,7 @@ public final class QueryTypes {
     public static final CommandType<List<Long>, List<ObjectState>> READ_OBJECT_STATES = CommandType.of(
                     49,
                     "readObjectStates",
+                    MirrorWait.NONE,
                     Codec.<List<Long>>of(
                             (out, ids) -> out.writeList(ids, CommandWriter::writeLong),
                             in -> in.readList(CommandReader::readLong)),

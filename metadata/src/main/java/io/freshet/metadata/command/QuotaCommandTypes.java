@@ -14,6 +14,7 @@ public final class QuotaCommandTypes {
             CommandType.of(
                             98,
                             "alterClientQuotas",
+                            MirrorWait.BEST_EFFORT,
                             Codec.of(
                                     (out, request) -> out.writeMessage(request, VERSION),
                                     in -> in.readMessage(new AlterClientQuotasRequestData(), VERSION)),

@@ -9,6 +9,7 @@ public final class RegistryCommandTypes {
     public static final CommandType<List<RegistryCommit>, Long> APPLY_REGISTRY_COMMITS = CommandType.of(
                     74,
                     "applyRegistryCommits",
+                    MirrorWait.NONE,
                     Codec.<List<RegistryCommit>>of(
                             (out, commits) -> out.writeList(commits, (to, commit) -> commit.write(to)),
                             in -> in.readList(RegistryCommit::read)),

@@ -19,6 +19,7 @@ public final class StreamCommandTypes {
     public static final CommandType<Integer, IdRange> RESERVE_OBJECT_IDS = CommandType.of(
                     40,
                     "reserveObjectIds",
+                    MirrorWait.NONE,
                     Codec.of(CommandWriter::writeInt, CommandReader::readInt),
                     BrokerCommandTypes.ID_RANGE)
             .repeatable();
@@ -26,6 +27,7 @@ public final class StreamCommandTypes {
     public static final CommandType<ObjectCommit, Set<Long>> COMMIT_OBJECT = CommandType.of(
                     41,
                     "commitObject",
+                    MirrorWait.REQUIRED_WITH_BLOCK_WAL,
                     Codec.of(StreamCommandTypes::writeCommit, StreamCommandTypes::readCommit),
                     STREAM_IDS)
             .repeatable();
@@ -33,13 +35,16 @@ public final class StreamCommandTypes {
     public static final CommandType<SegmentReplacement, Set<Long>> REPLACE_SEGMENTS = CommandType.of(
                     42,
                     "replaceSegments",
+                    MirrorWait.NONE,
                     Codec.of(StreamCommandTypes::writeReplacement, StreamCommandTypes::readReplacement),
                     STREAM_IDS)
             .repeatable();
 
+    /** Retention trims again after a restore. DeleteRecords waits for the mirror itself, also if the start has already moved. */
     public static final CommandType<Trim, Done> TRIM_STREAM = CommandType.doing(
                     43,
                     "trimStream",
+                    MirrorWait.NONE,
                     Codec.of(
                             (out, trim) -> {
                                 out.writeLong(trim.streamId);
@@ -52,6 +57,7 @@ public final class StreamCommandTypes {
     public static final CommandType<List<Long>, Done> FORGET_OBJECTS = CommandType.doing(
                     44,
                     "forgetObjects",
+                    MirrorWait.NONE,
                     Codec.<List<Long>>of(
                             (out, ids) -> out.writeList(ids, CommandWriter::writeLong),
                             in -> in.readList(CommandReader::readLong)))
@@ -60,6 +66,7 @@ public final class StreamCommandTypes {
     public static final CommandType<JobLease, Boolean> LEASE_JOB = CommandType.of(
                     45,
                     "leaseJob",
+                    MirrorWait.NONE,
                     Codec.of(
                             (out, lease) -> {
                                 out.writeString(lease.job);

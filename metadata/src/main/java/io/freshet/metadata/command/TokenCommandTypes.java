@@ -21,6 +21,7 @@ public final class TokenCommandTypes {
             CREATE_TOKEN = CommandType.of(
                     95,
                     "createDelegationToken",
+                    MirrorWait.BEST_EFFORT,
                     asked(CreateDelegationTokenRequestData::new, CREATE_VERSION),
                     message(CreateDelegationTokenResponseData::new, CREATE_VERSION));
 
@@ -28,6 +29,7 @@ public final class TokenCommandTypes {
             RENEW_TOKEN = CommandType.of(
                             96,
                             "renewDelegationToken",
+                            MirrorWait.BEST_EFFORT,
                             asked(RenewDelegationTokenRequestData::new, VERSION),
                             message(RenewDelegationTokenResponseData::new, VERSION))
                     .repeatable();
@@ -37,6 +39,7 @@ public final class TokenCommandTypes {
             EXPIRE_TOKEN = CommandType.of(
                     97,
                     "expireDelegationToken",
+                    MirrorWait.BEST_EFFORT,
                     asked(ExpireDelegationTokenRequestData::new, VERSION),
                     message(ExpireDelegationTokenResponseData::new, VERSION));
 

@@ -30,6 +30,7 @@ public final class TopicCommandTypes {
     public static final CommandType<CreateTopics, CreateTopicsResponseData> CREATE_TOPICS = CommandType.of(
                     1,
                     "createTopics",
+                    MirrorWait.BEST_EFFORT,
                     Codec.of(
                             (CommandWriter out, CreateTopics asked) -> {
                                 out.writeMessage(asked.request, CREATE_TOPICS_VERSION);
@@ -46,6 +47,7 @@ public final class TopicCommandTypes {
     public static final CommandType<List<Uuid>, Map<Uuid, ApiError>> DELETE_TOPICS = CommandType.of(
             2,
             "deleteTopics",
+            MirrorWait.BEST_EFFORT,
             Codec.<List<Uuid>>of(
                     (out, ids) -> out.writeList(ids, CommandWriter::writeUuid),
                     in -> in.readList(CommandReader::readUuid)),
@@ -57,6 +59,7 @@ public final class TopicCommandTypes {
             CommandType.of(
                             3,
                             "createPartitions",
+                            MirrorWait.BEST_EFFORT,
                             Codec.of(
                                     (CommandWriter out, CreatePartitions asked) -> {
                                         out.writeList(
@@ -80,6 +83,7 @@ public final class TopicCommandTypes {
             CommandType.of(
                             4,
                             "incrementalAlterConfigs",
+                            MirrorWait.BEST_EFFORT,
                             Codec.of(TopicCommandTypes::writeChanges, TopicCommandTypes::readChanges),
                             CONFIG_ERRORS)
                     .repeatableIf(asked -> asked.validateOnly);
@@ -87,6 +91,7 @@ public final class TopicCommandTypes {
     public static final CommandType<ConfigValues, Map<ConfigResource, ApiError>> LEGACY_ALTER_CONFIGS = CommandType.of(
                     5,
                     "legacyAlterConfigs",
+                    MirrorWait.BEST_EFFORT,
                     Codec.of(TopicCommandTypes::writeValues, TopicCommandTypes::readValues),
                     CONFIG_ERRORS)
             .repeatableIf(asked -> asked.validateOnly);

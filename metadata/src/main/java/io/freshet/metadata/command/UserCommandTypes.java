@@ -15,6 +15,7 @@ public final class UserCommandTypes {
             ALTER_SCRAM_CREDENTIALS = CommandType.of(
                     94,
                     "alterScramCredentials",
+                    MirrorWait.BEST_EFFORT,
                     Codec.of(
                             (out, request) -> out.writeMessage(request, VERSION),
                             in -> in.readMessage(new AlterUserScramCredentialsRequestData(), VERSION)),
@@ -27,6 +28,7 @@ public final class UserCommandTypes {
             CommandType.of(
                     73,
                     "importScramCredentials",
+                    MirrorWait.BEST_EFFORT,
                     Codec.of(
                             (out, credentials) -> out.writeList(
                                     credentials, (to, credential) -> to.writeMessage(credential, VERSION)),

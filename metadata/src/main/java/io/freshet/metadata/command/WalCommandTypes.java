@@ -11,15 +11,16 @@ import java.util.List;
 /** Commands on S3 WALs: their numbers and how they are encoded. */
 public final class WalCommandTypes {
     public static final CommandType<Process, Done> OPEN_WAL =
-            CommandType.doing(60, "openWal", Process.CODEC).repeatable();
+            CommandType.doing(60, "openWal", MirrorWait.REQUIRED, Process.CODEC).repeatable();
 
     public static final CommandType<WalSeal, Done> SEAL_WAL = CommandType.doing(
-                    61, "sealWal", Codec.of(WalCommandTypes::writeSeal, WalCommandTypes::readSeal))
+                    61, "sealWal", MirrorWait.NONE, Codec.of(WalCommandTypes::writeSeal, WalCommandTypes::readSeal))
             .repeatable();
 
     public static final CommandType<Trim, Done> TRIM_WAL = CommandType.doing(
                     62,
                     "trimWal",
+                    MirrorWait.REQUIRED,
                     Codec.of(
                             (out, trim) -> {
                                 Process.write(out, trim.wal);
@@ -28,12 +29,14 @@ public final class WalCommandTypes {
                             in -> new Trim(Process.read(in), in.readLong())))
             .repeatable();
 
-    public static final CommandType<Process, Done> RETIRE_WAL =
-            CommandType.doing(63, "retireWal", Process.CODEC).repeatable();
+    public static final CommandType<Process, Done> RETIRE_WAL = CommandType.doing(
+                    63, "retireWal", MirrorWait.REQUIRED, Process.CODEC)
+            .repeatable();
 
     public static final CommandType<Import, Done> IMPORT_WAL = CommandType.doing(
                     64,
                     "importWal",
+                    MirrorWait.REQUIRED,
                     Codec.of(
                             (out, brought) -> {
                                 Process.write(out, brought.dead);
@@ -43,7 +46,10 @@ public final class WalCommandTypes {
             .repeatable();
 
     public static final CommandType<Place, Done> PLACE_WAL = CommandType.doing(
-                    65, "placeWal", Codec.of(WalCommandTypes::writePlace, WalCommandTypes::readPlace))
+                    65,
+                    "placeWal",
+                    MirrorWait.REQUIRED,
+                    Codec.of(WalCommandTypes::writePlace, WalCommandTypes::readPlace))
             .repeatable();
 
     public static final List<CommandType<?, ?>> ALL =

@@ -3,8 +3,10 @@ package io.freshet.metadata.log;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.raft.KafkaRaftClient;
+import org.apache.kafka.raft.ReplicaKey;
 import org.apache.kafka.raft.internals.KRaftControlRecordStateMachine;
 
 /** What Kafka's client has read of the records of its log that name voters, which it keeps to itself. */
@@ -36,6 +38,17 @@ final class ControlRecords {
     static Set<Integer> voterIds(KafkaRaftClient<?> client) {
         KRaftControlRecordStateMachine state = (KRaftControlRecordStateMachine) STATE.getVolatile(client);
         return state == null ? Set.of() : state.lastVoterSet().voterIds();
+    }
+
+    /** The offset of the last voter set that it has read, if that set contains {@code replica}. Any thread. */
+    static OptionalLong voterSetOffset(KafkaRaftClient<?> client, ReplicaKey replica) {
+        KRaftControlRecordStateMachine state = (KRaftControlRecordStateMachine) STATE.getVolatile(client);
+        return state == null
+                ? OptionalLong.empty()
+                : state.lastVoterSetEntry()
+                        .filter(entry -> entry.value().isVoter(replica))
+                        .map(entry -> OptionalLong.of(entry.offset()))
+                        .orElse(OptionalLong.empty());
     }
 
     /** Has it read from {@code offset} on if it is further. Raft's thread. */

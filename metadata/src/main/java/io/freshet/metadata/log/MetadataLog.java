@@ -50,6 +50,11 @@ public interface MetadataLog extends LogHistory, AutoCloseable {
         return Set.of();
     }
 
+    /** The offset of the last voter set in this log, committed or not, if it contains this node with its directory ID. */
+    default OptionalLong ownVoterSetOffset() {
+        return OptionalLong.empty();
+    }
+
     /** Where the controller listener of {@code nodeId}, which leads or votes, is; empty if that is not known here. */
     default Optional<Node> place(int nodeId) {
         return voter(nodeId);

@@ -36,6 +36,7 @@ import org.apache.kafka.raft.RaftClient;
 import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.raft.RaftRequest;
 import org.apache.kafka.raft.RaftResponse;
+import org.apache.kafka.raft.ReplicaKey;
 import org.apache.kafka.raft.errors.BufferAllocationException;
 import org.apache.kafka.raft.errors.NotLeaderException;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
@@ -175,6 +176,11 @@ public final class RaftMetadataLog implements MetadataLog {
     @Override
     public Set<Integer> voterIds() {
         return ControlRecords.voterIds(client);
+    }
+
+    @Override
+    public OptionalLong ownVoterSetOffset() {
+        return ControlRecords.voterSetOffset(client, ReplicaKey.of(nodeId(), settings.directoryId()));
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.freshet.metadata.command.Codec;
 import io.freshet.metadata.command.CommandReader;
 import io.freshet.metadata.command.CommandType;
 import io.freshet.metadata.command.CommandTypes;
+import io.freshet.metadata.command.MirrorWait;
 import io.freshet.metadata.command.StreamCommandTypes;
 import io.freshet.metadata.remote.CommandCodec.Received;
 import io.freshet.metadata.remote.CommandSamples.Sample;
@@ -199,6 +200,7 @@ class CommandCodecTest {
         CommandType<Integer, ?> longer = CommandType.of(
                 StreamCommandTypes.RESERVE_OBJECT_IDS.id(),
                 "reserveObjectIds",
+                MirrorWait.NONE,
                 Codec.of(
                         (out, count) -> {
                             out.writeInt(count);

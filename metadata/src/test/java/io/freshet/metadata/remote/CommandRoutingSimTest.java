@@ -10,6 +10,7 @@ import io.freshet.metadata.command.CommandReader;
 import io.freshet.metadata.command.CommandType;
 import io.freshet.metadata.command.CommandTypes;
 import io.freshet.metadata.command.CommandWriter;
+import io.freshet.metadata.command.MirrorWait;
 import io.freshet.metadata.remote.CommandRouting.Limits;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
@@ -45,6 +46,7 @@ class CommandRoutingSimTest {
     private final CommandType<Integer, Integer> once = CommandType.of(
             900,
             "once",
+            MirrorWait.NONE,
             Codec.of(CommandWriter::writeInt, CommandReader::readInt),
             Codec.of(CommandWriter::writeInt, CommandReader::readInt));
     private final CommandType<Integer, Integer> repeatable = once.repeatable();

@@ -12,6 +12,7 @@ import io.freshet.metadata.command.CommandReader;
 import io.freshet.metadata.command.CommandType;
 import io.freshet.metadata.command.CommandTypes;
 import io.freshet.metadata.command.CommandWriter;
+import io.freshet.metadata.command.MirrorWait;
 import io.freshet.metadata.command.StreamCommandTypes;
 import io.freshet.metadata.remote.CommandRouting.Limits;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -34,8 +35,8 @@ class RoutedControllerTest {
     private final FakeHost host = new FakeHost(HERE);
     private final ScriptedChannel channel = new ScriptedChannel();
     private final List<Integer> ranHere = new ArrayList<>();
-    private final CommandType<Integer, Integer> once =
-            CommandType.of(900, "once", Codec.of(CommandWriter::writeInt, CommandReader::readInt), answerCodec());
+    private final CommandType<Integer, Integer> once = CommandType.of(
+            900, "once", MirrorWait.NONE, Codec.of(CommandWriter::writeInt, CommandReader::readInt), answerCodec());
     private final CommandType<Integer, Integer> repeatable = once.repeatable();
     private final CommandType<Integer, Integer> urgent = repeatable.notLogged().urgent();
     private final RoutedController controller = new RoutedController(
@@ -237,7 +238,8 @@ class RoutedControllerTest {
 
     @Test
     void whatThisNodeHasNotFinishedInTimeIsIndeterminate() {
-        CommandType<Integer, Integer> endless = CommandType.of(902, "endless", once.question(), answerCodec());
+        CommandType<Integer, Integer> endless =
+                CommandType.of(902, "endless", MirrorWait.NONE, once.question(), answerCodec());
         host.runs((type, asked) -> new CompletableFuture<>());
         CompletableFuture<Integer> call = controller.submit(endless, 5);
         host.leader(HERE, 1);
@@ -360,6 +362,7 @@ class RoutedControllerTest {
         CommandType<Integer, Integer> newer = new CommandType<>(
                 once.id(),
                 "once",
+                MirrorWait.NONE,
                 (short) 3,
                 Codec.of(
                         (out, asked) -> {
@@ -426,7 +429,11 @@ class RoutedControllerTest {
     void refusesWhatIsTooLargeAndTooMuch() {
         host.leader(2, 1);
         CommandType<String, Integer> large = CommandType.of(
-                901, "large", Codec.of(CommandWriter::writeString, CommandReader::readString), answerCodec());
+                901,
+                "large",
+                MirrorWait.NONE,
+                Codec.of(CommandWriter::writeString, CommandReader::readString),
+                answerCodec());
         assertThat(failure(controller.submit(large, "x".repeat(1_000))).kind()).isEqualTo(ErrorKind.INVALID);
         List<CompletableFuture<Integer>> calls = new ArrayList<>();
         for (int i = 0; i < LIMITS.maxWaiting(); i++) {

@@ -251,6 +251,7 @@ final class KafkaWiring {
         LedPartitions<PartitionQueries> led =
                 new LedPartitions<>(partitions::log, metadata::image, lease::isHeld, leased::mayServe);
         registerRecordApis(
+                metadata,
                 led,
                 partitions,
                 streams,
@@ -292,6 +293,7 @@ final class KafkaWiring {
     }
 
     private void registerRecordApis(
+            MetadataNode metadata,
             LedPartitions<PartitionQueries> led,
             Partitions partitions,
             StreamStorage streams,
@@ -324,7 +326,8 @@ final class KafkaWiring {
         router.register(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(led, rights));
         router.register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(led, rights));
         router.register(
-                ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(led, topicConfigs, runtime.scheduler(), rights));
+                ApiKeys.DELETE_RECORDS,
+                new DeleteRecordsHandler(led, topicConfigs, metadata::mirrored, runtime.scheduler(), rights));
         router.register(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(led, rights));
     }
 

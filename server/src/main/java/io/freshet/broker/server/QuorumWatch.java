@@ -8,6 +8,7 @@ import io.freshet.metadata.QuorumNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.raft.QuorumConfig;
@@ -15,16 +16,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports whether a controller is in contact with the quorum's leader and has applied what the leader committed. Both may be out of date for
- * a grace period, which covers an ordinary election. Thread-safe; never blocks.
+ * a grace period, which covers an ordinary election. A controller that joins automatically must also be a voter, because a rolling update stops the next
+ * voter as soon as this one is ready. Thread-safe; never blocks.
  */
 final class QuorumWatch {
     static final String NO_LEADER =
             "no contact with a leader of the metadata quorum; check that a majority of the voters is running and reachable";
     static final String BEHIND = "catching up with the metadata quorum's leader";
+    static final String JOINING =
+            "joining the metadata quorum: this controller is not yet a voter; do not stop another voter until it is";
     private static final long PERIOD_MS = 250;
 
     private final Supplier<Optional<QuorumContact>> contact;
     private final LongSupplier appliedOffset;
+    private final BooleanSupplier isJoining;
     private final Clock clock;
     private final long graceNs;
 
@@ -37,18 +42,27 @@ final class QuorumWatch {
     /** The newest contact whose high watermark this node has applied. */
     private @Nullable QuorumContact reached;
 
-    QuorumWatch(Supplier<Optional<QuorumContact>> contact, LongSupplier appliedOffset, Clock clock, Duration grace) {
+    QuorumWatch(
+            Supplier<Optional<QuorumContact>> contact,
+            LongSupplier appliedOffset,
+            BooleanSupplier isJoining,
+            Clock clock,
+            Duration grace) {
         this.contact = contact;
         this.appliedOffset = appliedOffset;
+        this.isJoining = isJoining;
         this.clock = clock;
         this.graceNs = grace.toNanos();
     }
 
     static QuorumWatch start(QuorumNode node, ServerConfig config, Runtime runtime, OpenedParts opened) {
         Clock clock = runtime.clock();
+        // Without auto-join, an observer is ready: its operator may wait for that before adding it.
+        boolean autoJoins = config.kafka().getBoolean(QuorumConfig.QUORUM_AUTO_JOIN_ENABLE_CONFIG);
         QuorumWatch watch = new QuorumWatch(
                 () -> node.contact(clock.nanoTime()),
                 node.state()::appliedOffset,
+                () -> autoJoins && !node.isCommittedVoter(),
                 clock,
                 electionTime(config).multipliedBy(2));
         opened.add("quorum watch", runtime.scheduler().scheduleRepeatedly(PERIOD_MS, watch::update)::cancel);
@@ -81,7 +95,7 @@ final class QuorumWatch {
     synchronized List<String> problems() {
         update();
         if (isRecent(reached)) {
-            return List.of();
+            return isJoining.getAsBoolean() ? List.of(JOINING) : List.of();
         }
         return List.of(isRecent(last) ? BEHIND : NO_LEADER);
     }

@@ -4,7 +4,9 @@ package io.freshet.broker.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -89,6 +91,50 @@ class ControllerQuorumIT {
         await().atMost(Controllers.PATIENCE)
                 .until(() -> controllers.health(survivor).notReadyReasons().contains(QuorumWatch.NO_LEADER));
         assertThat(controllers.health(survivor).isLive()).isTrue();
+    }
+
+    @Test
+    void theQuorumSurvivesIfEachDirectoryIsReplacedAsSoonAsThePreviousNodeIsReady() throws IOException {
+        controllers = new Controllers(directory, Map.of("controller.quorum.auto.join.enable", "true"));
+        controllers.startVoters(3);
+        Set<Integer> done = commit(1, 2);
+        controllers.ids().forEach(this::awaitReady);
+        Set<Integer> followers = controllers.ids();
+        followers.remove(controllers.leader());
+
+        for (int id : followers) {
+            controllers.replaceDirectory(id);
+            awaitReady(id);
+            assertThat(Controllers.get(controllers.node(controllers.leader()).describeQuorum())
+                            .topics()
+                            .get(0)
+                            .partitions()
+                            .get(0)
+                            .currentVoters())
+                    .extracting(voter -> voter.replicaDirectoryId())
+                    .contains(controllers.place(id).directoryId());
+        }
+
+        done.addAll(commit(3, 4));
+        controllers.awaitEverywhere(done);
+    }
+
+    @Test
+    void aControllerThatAnOperatorAddsIsReadyAsAnObserver() {
+        start(1);
+        controllers.startWithoutVote(2);
+
+        awaitReady(2);
+
+        assertThat(controllers.node(2).isCommittedVoter()).isFalse();
+        assertThat(controllers.node(1).isCommittedVoter()).isTrue();
+    }
+
+    private void awaitReady(int id) {
+        await().atMost(Controllers.PATIENCE)
+                .pollInterval(Duration.ofMillis(10))
+                .untilAsserted(() ->
+                        assertThat(controllers.health(id).notReadyReasons()).isEmpty());
     }
 
     @Test

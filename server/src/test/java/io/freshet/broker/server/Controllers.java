@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +69,21 @@ final class Controllers implements AutoCloseable {
     /** Formats node {@code id} without a vote and starts it. */
     void startWithoutVote(int id) {
         assign(id);
+        MetadataFormat.formatObserver(directory(id), clusterId, id, place(id).directoryId());
+        start(id);
+    }
+
+    /** Restarts node {@code id} at the same address, on an empty directory with a new directory ID. */
+    void replaceDirectory(int id) throws IOException {
+        stop(id);
+        Files.move(directory(id), directory.resolve("lost-" + place(id).directoryId()));
+        places.put(
+                id,
+                new Voter(
+                        id,
+                        Uuid.randomUuid(),
+                        place(id).controllerHost(),
+                        place(id).controllerPort()));
         MetadataFormat.formatObserver(directory(id), clusterId, id, place(id).directoryId());
         start(id);
     }

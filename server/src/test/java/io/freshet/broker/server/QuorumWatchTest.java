@@ -12,7 +12,8 @@ class QuorumWatchTest {
     private final SteppedTime time = new SteppedTime();
     private Optional<QuorumContact> contact = Optional.empty();
     private long applied = -1;
-    private final QuorumWatch watch = new QuorumWatch(() -> contact, () -> applied, time, Duration.ofSeconds(6));
+    private final QuorumWatch watch =
+            new QuorumWatch(() -> contact, () -> applied, () -> false, time, Duration.ofSeconds(6));
 
     private void hear(long highWatermark) {
         contact = Optional.of(new QuorumContact(time.nanoTime(), highWatermark));

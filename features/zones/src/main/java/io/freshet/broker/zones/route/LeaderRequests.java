@@ -72,7 +72,11 @@ final class LeaderRequests {
         asOwner.put(
                 ApiKeys.DELETE_RECORDS,
                 new DeleteRecordsHandler(
-                        led, broker.topics().configs(), broker.services().scheduler(), Rights.ALL));
+                        led,
+                        broker.topics().configs(),
+                        broker.metadata()::mirrored,
+                        broker.services().scheduler(),
+                        Rights.ALL));
     }
 
     void register(ApiRouter router) {
