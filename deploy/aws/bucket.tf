@@ -86,5 +86,27 @@ resource "aws_s3_bucket_lifecycle_configuration" "this" {
     }
   }
 
+  # These prefixes hold temporary copies of all records. S3 applies the shorter of two expirations.
+  dynamic "rule" {
+    for_each = ["wal", "relay"]
+
+    content {
+      id     = "expire-noncurrent-${rule.value}-versions"
+      status = "Enabled"
+
+      filter {
+        prefix = "${rule.value}/"
+      }
+
+      noncurrent_version_expiration {
+        noncurrent_days = 1
+      }
+
+      expiration {
+        expired_object_delete_marker = true
+      }
+    }
+  }
+
   depends_on = [aws_s3_bucket_versioning.this]
 }

@@ -9,7 +9,7 @@ variable "bucket" {
 }
 
 variable "noncurrent_version_days" {
-  description = "The number of days for which deleted objects can be restored. 0 turns versioning off."
+  description = "The number of days for which deleted objects can be restored, except WAL and relay objects, which are kept for one day. 0 turns versioning off."
   type        = number
   default     = 3
   nullable    = false

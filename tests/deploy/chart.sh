@@ -39,6 +39,40 @@ has 'CONTROLLER:SASL_SSL,INTERNAL:SASL_SSL,CLIENT:SASL_SSL,EXTERNAL:SASL_SSL'
 has 'zone.routing=on\n'
 has 'log.retention.bytes=107374182400\n'
 has 'example.text=\\ a\\\\b\\nc=$(HOME) {{ .Release.Name }} \"ü\"\n'
+count 7 '^  externalTrafficPolicy: Local'
+count 7 '^  loadBalancerClass: "example.com/nlb"'
+count 6 '"example.com/subnet":"any"'
+has '{"example.com/subnet":"b","external-dns.alpha.kubernetes.io/hostname":"freshet-broker-b-1.kafka.example.com"}'
+has 'EXTERNAL://$(POD_NAME).kafka.example.com:9094"'
+count 1 '^  unhealthyPodEvictionPolicy: AlwaysAllow'
+count 2 '{name: data, emptyDir: {"sizeLimit":"20Gi"}}'
+count 2 '^        - {"image":"example","name":"sidecar"'
+count 2 '^      initContainers: \[{"image":"example","name":"init"'
+
+render "${all[@]}" --set external.type=ClusterIP
+count 0 'externalTrafficPolicy\|loadBalancer\|nodePort'
+
+# A broker advertises the node port of its own Service. The pod's command runs here with a substitute for freshet.
+node_ports=("${all[@]}" --set external.type=NodePort --set-json 'external.loadBalancerSourceRanges=[]')
+render "${node_ports[@]}"
+count 7 '^  externalTrafficPolicy: Local'
+has 'nodePort: 30000}'
+has 'EXTERNAL://$(POD_NAME).kafka.example.com:"'
+has $'pod-name: freshet-broker-b-2\n  ports:\n    - {name: kafka, port: 9094, targetPort: external, nodePort: 30203}'
+script=$(sed -n "s/^ *command: \[bash, -c, '\(.*\)', freshet\]$/\1/p" <<<"$output" | tail -n 1 | sed 's/\$\$/$/')
+output=$(POD_NAME=freshet-broker-b-2 KAFKA_ADVERTISED_LISTENERS=EXTERNAL://host: \
+  bash -c "${script/exec freshet/printenv}" freshet KAFKA_ADVERTISED_LISTENERS)
+has 'EXTERNAL://host:30203'
+
+# "helm upgrade --reuse-values" from 0.3.0 lacks the newer values.
+render "${node_ports[@]}" --set external.firstNodePort=null,external.externalTrafficPolicy=null,controllers.emptyDirs=null
+count 7 '^  externalTrafficPolicy: Local'
+has 'nodePort: 30101}'
+
+# All charts of an umbrella release share the instance label.
+if output=$(grep -h 'app.kubernetes.io/instance=' "$chart/templates/NOTES.txt" "$root"/docs/*/*.md | grep -v 'app.kubernetes.io/name=freshet'); then
+  fail "This selector also matches other charts of the release: $output"
+fi
 
 render "${all[@]}" --set autoscaling.tableWriters.utilization=70
 count 2 'averageValue: "700m"'
@@ -52,6 +86,9 @@ rejects 'requires wal.express.uris' "${least[@]}" --set wal.lane=express
 rejects 'must all be different' "${express[@]}" --set wal.s3.uri=s3://a
 rejects 'would not be authenticated' "${all[@]}" --set sasl.existingSecret=
 rejects 'would not be encrypted' "${all[@]}" --set tls.existingSecret=
+rejects 'has the key freshet-broker-0' "${all[@]}" --set external.annotationsByName.freshet-broker-0.a=b
+rejects 'does not restrict node ports' "${all[@]}" --set external.type=NodePort
+rejects 'at most 100 brokers' "${node_ports[@]}" --set autoscaling.maxReplicas=101
 rejects 'name of a Service' "${least[@]}" --set-string fullnameOverride=on
 rejects 'must not exceed' "${all[@]}" --set autoscaling.minReplicas=4
 rejects 'its own firstId' "${all[@]}" --set 'zones.pools[1].firstId=1000'

@@ -149,11 +149,11 @@ step_restore() {
   local since container volume old
   since=$(now)
   old=$(volumes)
-  k delete pvc -l "app.kubernetes.io/instance=$release" --wait=false >/dev/null
+  k delete pvc -l "app.kubernetes.io/name=freshet,app.kubernetes.io/instance=$release" --wait=false >/dev/null
   for container in $(of_pods '.status.containerStatuses[0].containerID'); do signal SIGSTOP "$container"; done
-  k delete pod -l "app.kubernetes.io/instance=$release" --grace-period 1 >/dev/null
+  k delete pod -l "app.kubernetes.io/name=freshet,app.kubernetes.io/instance=$release" --grace-period 1 >/dev/null
   change --set controllers.restoreFromMirror=true
-  k delete pod -l "app.kubernetes.io/instance=$release,app.kubernetes.io/component=controller" >/dev/null
+  k delete pod -l "app.kubernetes.io/name=freshet,app.kubernetes.io/instance=$release,app.kubernetes.io/component=controller" >/dev/null
   settle
   for volume in $old; do [[ " $(volumes) " != *" $volume "* ]] || fail "$volume is still in use"; done
   pause "restore: all pods and volumes were deleted" "$since"

@@ -45,6 +45,8 @@ tofu plan -out plan | grep '^Plan:'
 tofu show -json plan >"$STATE/plan.json"
 expect "no lifecycle rule expires or archives current objects" '[0]' "$(planned aws_s3_bucket_lifecycle_configuration \
   '[.[].rule[] | (.expiration[] | .days // 0, .date // 0), (.transition | length)] | unique')"
+expect "versions of WAL and relay objects expire after one day" '["relay/","wal/"]' "$(planned aws_s3_bucket_lifecycle_configuration \
+  '[.[].rule[] | select(.noncurrent_version_expiration[0].noncurrent_days == 1) | .filter[0].prefix // "" | select(. != "")] | unique')"
 expect "the role trusts one service account" '["system:serviceaccount:streams:freshet","freshet"]' "$(planned aws_iam_role \
   '[.[].assume_role_policy | fromjson | .Statement[].Condition.StringEquals // {}] | add
     | [.["issuer.example/id/1:sub"], .["aws:RequestTag/kubernetes-service-account"]]')"
@@ -56,7 +58,7 @@ await SeaweedFS admin "http://$NODE_IP:8334/"
 tofu apply -auto-approve -target=module.records.aws_s3_bucket_versioning.this \
   -target=module.settings.aws_s3_bucket_{lifecycle_configuration,server_side_encryption_configuration}.this | grep '^Apply'
 rules=$(admin "http://$NODE_IP:8334/settings?lifecycle=")
-expect "the bucket has the lifecycle rules" "1 3 true" "$(element DaysAfterInitiation <<<"$rules") $(element NoncurrentDays <<<"$rules") $(element ExpiredObjectDeleteMarker <<<"$rules")"
+expect "the bucket has the lifecycle rules" "1 3 1 1 true true true" "$(element DaysAfterInitiation <<<"$rules") $(element NoncurrentDays <<<"$rules") $(element ExpiredObjectDeleteMarker <<<"$rules")"
 
 # A session has only the permissions that its policy grants.
 session=$("$box" run curl -sf --aws-sigv4 aws:amz:us-east-1:sts -u box:box-secret "http://$NODE_IP:8333/" \

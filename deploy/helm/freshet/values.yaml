@@ -61,12 +61,18 @@ controllers:
     requests: {cpu: 250m}
     limits: {memory: 1Gi}
   disruptionBudget: true
+  # IfHealthyBudget, which is the default of Kubernetes, or AlwaysAllow.
+  unhealthyPodEvictionPolicy: ""
   terminationGracePeriodSeconds: 60
   config: {}
   extraEnv: []
   extraEnvFrom: []
   extraVolumes: []
   extraVolumeMounts: []
+  extraContainers: []
+  extraInitContainers: []
+  # The fields of each emptyDir volume, such as sizeLimit. A pod that exceeds its limit is evicted.
+  emptyDirs: {tmp: {}}
   podAnnotations: {}
   podLabels: {}
   priorityClassName: ""
@@ -85,12 +91,16 @@ brokers:
     requests: {cpu: "1"}
     limits: {memory: 4Gi}
   disruptionBudget: true
+  unhealthyPodEvictionPolicy: ""
   terminationGracePeriodSeconds: 60
   config: {}
   extraEnv: []
   extraEnvFrom: []
   extraVolumes: []
   extraVolumeMounts: []
+  extraContainers: []
+  extraInitContainers: []
+  emptyDirs: {tmp: {}, data: {}}
   podAnnotations: {}
   podLabels: {}
   priorityClassName: ""
@@ -118,11 +128,19 @@ external:
   enabled: false
   # Each broker advertises POD.DOMAIN.
   domain: ""
-  # LoadBalancer, or ClusterIP behind a gateway that routes by TLS server name.
+  # LoadBalancer, NodePort, or ClusterIP behind a gateway that routes by TLS server name.
   type: LoadBalancer
-  # The advertised port, and the port of the Services.
+  # The port of the Services. Brokers advertise it, unless the type is NodePort.
   port: 9094
+  # With NodePort, the port of the bootstrap Service. Broker N of a pool has firstNodePort + firstId / 10 + 1 + N; without pools, firstId is 0.
+  firstNodePort: 30000
+  # Local preserves the clients' addresses, and sends traffic only to the broker's node. Cluster does neither.
+  externalTrafficPolicy: Local
+  loadBalancerClass: ""
   annotations: {}
+  # Further annotations for one Service, by its name without -ext.
+  #   freshet-broker-0: {service.beta.kubernetes.io/aws-load-balancer-subnets: subnet-1}
+  annotationsByName: {}
   loadBalancerSourceRanges: []
   # Must be true to enable external access without SASL.
   allowUnauthenticated: false

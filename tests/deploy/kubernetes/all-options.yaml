@@ -10,7 +10,13 @@ config:
 tls: {existingSecret: tls}
 sasl: {existingSecret: sasl}
 service: {trafficDistribution: PreferClose}
-external: {enabled: true, domain: kafka.example.com, loadBalancerSourceRanges: [192.0.2.0/24]}
+external:
+  enabled: true
+  domain: kafka.example.com
+  loadBalancerSourceRanges: [192.0.2.0/24]
+  loadBalancerClass: example.com/nlb
+  annotations: {example.com/subnet: any}
+  annotationsByName: {freshet-broker-b-1: {example.com/subnet: b}}
 zones:
   routing: on
   pools:
@@ -21,6 +27,11 @@ monitoring: {serviceMonitor: {enabled: true}, alerts: {enabled: true}, dashboard
 controllers: {restoreFromMirror: accept-loss, persistence: {storageClass: fast}}
 brokers:
   podLabels: {team: "123"}
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  emptyDirs: {data: {sizeLimit: 20Gi}}
+  extraContainers:
+    - {name: sidecar, image: example, securityContext: &restricted {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}
+  extraInitContainers: [{name: init, image: example, securityContext: *restricted}]
   tolerations: [{key: dedicated, operator: Exists}]
   extraEnvFrom: [{secretRef: {name: extra}}]
   extraVolumes: [{name: extra, emptyDir: {}}]

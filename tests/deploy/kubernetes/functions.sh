@@ -23,7 +23,7 @@ install_release() {
 }
 remove_release() {
   h uninstall "$release" --ignore-not-found >/dev/null
-  k delete pod,pvc -l "app.kubernetes.io/instance=$release" --grace-period 1 >/dev/null
+  k delete pod,pvc -l "app.kubernetes.io/name=freshet,app.kubernetes.io/instance=$release" --grace-period 1 >/dev/null
 }
 helm_test() {
   h test "$release" --timeout "${timeout}s" >/dev/null || { k logs "$release-test" >&2; fail "helm test"; }
@@ -55,7 +55,7 @@ evict() {
     <<<"{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": {\"name\": \"$1\"}}"
 }
 is_gone() { [[ $(of_pods .metadata.uid) != *"$1"* ]]; }
-volumes() { k get pvc -l "app.kubernetes.io/instance=$release" -o 'jsonpath={.items[*].spec.volumeName}'; }
+volumes() { k get pvc -l "app.kubernetes.io/name=freshet,app.kubernetes.io/instance=$release" -o 'jsonpath={.items[*].spec.volumeName}'; }
 
 # Waits until all 20 partitions have acknowledged five records that were sent from now on, and with them all earlier ones.
 writes() { await has_acks "$(now)"; }

@@ -33,7 +33,12 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
-{{/* The brokers' StatefulSets as a JSON array. `limit` is the maximum number of pods that a pool can have. */}}
+{{/* "helm upgrade --reuse-values" omits the defaults of values that the previous chart lacked. */}}
+{{- define "freshet.firstNodePort" -}}
+{{- .Values.external.firstNodePort | default 30000 | int -}}
+{{- end -}}
+
+{{/* The brokers' StatefulSets as a JSON array. `limit` is the maximum number of pods that a pool can have, and `nodePort` is that of its first pod. */}}
 {{- define "freshet.pools" -}}
 {{- $pools := list -}}
 {{- range .Values.zones.pools | default (list (dict "name" "" "zone" "" "firstId" 100)) -}}
@@ -41,6 +46,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- $pools = append $pools (dict
       "name" (printf "%s-broker-%s" (include "freshet.name" $) .name | trimSuffix "-")
       "zone" .zone "firstId" .firstId "replicas" $replicas
+      "nodePort" (add (include "freshet.firstNodePort" $) (mul (div .firstId 1000) 100) 1)
       "limit" (ternary $.Values.autoscaling.maxReplicas $replicas $.Values.autoscaling.enabled)) -}}
 {{- end -}}
 {{- toJson $pools -}}

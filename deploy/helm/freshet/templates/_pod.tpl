@@ -28,7 +28,6 @@ terminationMessagePolicy: FallbackToLogsOnError
 
 {{- define "freshet.volumes" -}}
 - {name: config, configMap: {name: {{ include "freshet.name" . | quote }}}}
-- {name: tmp, emptyDir: {}}
 {{- range $kind := list "tls" "sasl" }}
 {{- with (get $.Values $kind).existingSecret }}
 - {name: {{ $kind }}, secret: {secretName: {{ quote . }}}}
@@ -42,6 +41,7 @@ terminationMessagePolicy: FallbackToLogsOnError
 {{- $values := $root.Values -}}
 {{- $node := get $values (print .role "s") -}}
 {{- $isBroker := eq .role "broker" -}}
+{{- $hasNodePort := and $isBroker $values.external.enabled (eq $values.external.type "NodePort") -}}
 {{- $host := printf "$(POD_NAME).%s-%s.%s" (include "freshet.name" $root) .role (include "freshet.domain" $root) -}}
 {{- $scheme := ternary "HTTP" "HTTPS" (empty $values.tls.existingSecret) -}}
 {{- $selector := merge (include "freshet.selector" $root | fromYaml) (dict "app.kubernetes.io/component" .role "freshet.io/pool" .pool.name) -}}
@@ -66,10 +66,17 @@ spec:
     - {topologyKey: {{ . }}, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {{ toJson $selector }}}}
     {{- end }}
   {{- end }}
+  {{- with $node.extraInitContainers }}
+  initContainers: {{ toJson . }}
+  {{- end }}
   containers:
     - name: freshet
       image: {{ $node.image | default (include "freshet.image" $root) | quote }}
       {{- include "freshet.containerBasics" $root | nindent 6 }}
+      {{- if $hasNodePort }}
+      # Appends this pod's node port to the last advertised listener. Kubernetes replaces $$ with $.
+      command: [bash, -c, 'KAFKA_ADVERTISED_LISTENERS+=$$(({{ int .pool.nodePort }} + ${POD_NAME##*-})); exec freshet "$@"', freshet]
+      {{- end }}
       args: [server, /etc/freshet/config/{{ .role }}.properties, --from-env, --format-if-empty, --node-id-from-hostname, "{{ int .pool.firstId }}"]
       env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
@@ -82,8 +89,8 @@ spec:
         {{- end }}
         - name: KAFKA_ADVERTISED_LISTENERS
           {{- if $isBroker }}
-          value: INTERNAL://{{ $host }}:9091,CLIENT://{{ $host }}:9092
-            {{- with $values.external }}{{ if .enabled }},EXTERNAL://$(POD_NAME).{{ .domain }}:{{ int .port }}{{ end }}{{ end }}
+          value: "INTERNAL://{{ $host }}:9091,CLIENT://{{ $host }}:9092
+            {{- with $values.external }}{{ if .enabled }},EXTERNAL://$(POD_NAME).{{ .domain }}:{{ if not $hasNodePort }}{{ int .port }}{{ end }}{{ end }}{{ end }}"
         - name: KAFKA_BROKER_RACK
           {{- if .pool.zone }}
           value: {{ quote .pool.zone }}
@@ -125,10 +132,13 @@ spec:
         {{- range $node.extraVolumeMounts }}
         - {{ toJson . }}
         {{- end }}
+    {{- range $node.extraContainers }}
+    - {{ toJson . }}
+    {{- end }}
   volumes:
     {{- include "freshet.volumes" $root | nindent 4 }}
-    {{- if $isBroker }}
-    - {name: data, emptyDir: {}}
+    {{- range ternary (list "tmp" "data") (list "tmp") $isBroker }}
+    - {name: {{ . }}, emptyDir: {{ dig "emptyDirs" . dict $node | toJson }}}
     {{- end }}
     {{- range $node.extraVolumes }}
     - {{ toJson . }}

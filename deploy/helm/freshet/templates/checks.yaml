@@ -53,6 +53,21 @@
 {{- if and .enabled (not $.Values.tls.existingSecret) (not .allowUnencrypted) }}
 {{- fail "Passwords and records of external clients would not be encrypted. Set tls.existingSecret, or external.allowUnencrypted=true." }}
 {{- end }}
+{{- range keys (.annotationsByName | default dict) }}
+{{- if not (or (eq . $name) (and (regexMatch "-[0-9]+$" .) (has (regexReplaceAll "-[0-9]+$" . "") (rest $names)))) }}
+{{- fail (printf "external.annotationsByName has the key %s. Use %s for the bootstrap Service, or the name of a broker's pod." . $name) }}
+{{- end }}
+{{- end }}
+{{- if and .enabled (eq .type "NodePort") }}
+{{- if .loadBalancerSourceRanges }}
+{{- fail "external.loadBalancerSourceRanges does not restrict node ports. Remove it, and use a firewall." }}
+{{- end }}
+{{- range include "freshet.pools" $ | fromJsonArray }}
+{{- if gt (int .limit) 100 }}
+{{- fail "With external.type=NodePort, a pool can have at most 100 brokers. Add pools, or use another type." }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{- with .Values.autoscaling }}

@@ -10,6 +10,9 @@ metadata:
     {{- include "freshet.labels" $ | nindent 4 }}
 spec:
   maxUnavailable: 1
+  {{- with (get $.Values (print . "s")).unhealthyPodEvictionPolicy }}
+  unhealthyPodEvictionPolicy: {{ . }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "freshet.selector" $ | nindent 6 }}

@@ -1,13 +1,13 @@
 {{- $external := .Values.external }}
 {{- if $external.enabled }}
 {{- /* The empty name stands for the bootstrap Service. */}}
-{{- $pods := list "" }}
+{{- $nodePorts := dict "" (include "freshet.firstNodePort" .) }}
 {{- range $pool := include "freshet.pools" . | fromJsonArray }}
 {{- range until (int $pool.limit) }}
-{{- $pods = append $pods (printf "%s-%d" $pool.name .) }}
+{{- $_ := set $nodePorts (printf "%s-%d" $pool.name .) (add $pool.nodePort .) }}
 {{- end }}
 {{- end }}
-{{- range $pod := $pods }}
+{{- range $pod, $nodePort := $nodePorts }}
 {{- $name := $pod | default (include "freshet.name" $) }}
 ---
 apiVersion: v1
@@ -17,9 +17,15 @@ metadata:
   namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- include "freshet.labels" $ | nindent 4 }}
-  annotations: {{ merge (dict "external-dns.alpha.kubernetes.io/hostname" (printf "%s.%s" $name $external.domain)) $external.annotations | toJson }}
+  annotations: {{ merge (dict) (dig "annotationsByName" $name dict $external) (dict "external-dns.alpha.kubernetes.io/hostname" (printf "%s.%s" $name $external.domain)) $external.annotations | toJson }}
 spec:
   type: {{ $external.type }}
+  {{- if ne $external.type "ClusterIP" }}
+  externalTrafficPolicy: {{ $external.externalTrafficPolicy | default "Local" }}
+  {{- end }}
+  {{- if and (eq $external.type "LoadBalancer") $external.loadBalancerClass }}
+  loadBalancerClass: {{ quote $external.loadBalancerClass }}
+  {{- end }}
   {{- if and (eq $external.type "LoadBalancer") $external.loadBalancerSourceRanges }}
   loadBalancerSourceRanges: {{ toJson $external.loadBalancerSourceRanges }}
   {{- end }}
@@ -31,6 +37,6 @@ spec:
     statefulset.kubernetes.io/pod-name: {{ . }}
     {{- end }}
   ports:
-    - {name: kafka, port: {{ int $external.port }}, targetPort: external}
+    - {name: kafka, port: {{ int $external.port }}, targetPort: external{{ if eq $external.type "NodePort" }}, nodePort: {{ $nodePort }}{{ end }}}
 {{- end }}
 {{- end }}

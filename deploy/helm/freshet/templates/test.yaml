@@ -30,3 +30,4 @@ spec:
         {{- include "freshet.mounts" . | nindent 8 }}
   volumes:
     {{- include "freshet.volumes" . | nindent 4 }}
+    - {name: tmp, emptyDir: {}}
