@@ -44,6 +44,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is rejecting writes to WAL lane {{ $labels.lane }}"
           description: Check /readyz for the cause. The block WAL depends on its disk, and the other WALs depend on their stores.
+      - alert: FreshetFencingFailed
+        expr: freshet_objectstore_fencing_failed > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.store }} ignores the conditional writes of {{ $labels.instance }}"
+          description: WAL writes and takeovers in this store are suspended. Undo the latest change to it, such as enabling versioning on Ceph. See docs/operations/object-store.md.
       - alert: FreshetExpressStoreUnavailable
         expr: freshet_wal_express_stores_available < 3
         for: 2m

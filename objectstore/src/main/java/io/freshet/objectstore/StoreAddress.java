@@ -3,6 +3,8 @@ package io.freshet.objectstore;
 
 import java.net.URI;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Where other programs find a store's objects.
@@ -21,6 +23,8 @@ public record StoreAddress(
         boolean isPathStyle,
         Optional<String> encryption,
         Optional<String> kmsKey) {
+    private static final Pattern ZONE = Pattern.compile("s3://[^/]+--([^/]+)--x-s3(/.*)?");
+
     /** The location and the server, which together identify the store. Contains no credentials. */
     public String name() {
         return location
@@ -32,6 +36,12 @@ public record StoreAddress(
     /** Whether it is in a directory bucket of S3 Express One Zone, which AWS recognizes by the name too. */
     public boolean isDirectoryBucket() {
         return location.matches("s3://[^/]+--x-s3(/.*)?");
+    }
+
+    /** The ID of the zone that the name of a directory bucket contains; empty for other stores. */
+    public Optional<String> zoneId() {
+        Matcher name = ZONE.matcher(location);
+        return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
     }
 
     static StoreAddress of(String location) {

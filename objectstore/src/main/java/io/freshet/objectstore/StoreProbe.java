@@ -4,6 +4,8 @@ package io.freshet.objectstore;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.RetryLoop;
+import io.freshet.common.runtime.Scheduler;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,10 +18,16 @@ import java.util.stream.IntStream;
  * Proves at start that a store does what everything above it relies on: read after write, put-if-absent (also in a
  * race), list and delete. One process cannot verify that other hosts see its writes. Works below {@code probe/<random>/}
  * and cleans up after itself. One instance is one run; its
- * steps follow one another.
+ * steps follow one another. A step that is throttled is retried after a pause.
  */
 public final class StoreProbe {
     private static final int RACERS = 8;
+    private static final int THROTTLED_TRIES = 10;
+    private static final int DELETE_TRIES = 3;
+
+    /** Some stores accept one write per second to a key, and count rejected writes too. */
+    static final long SAME_KEY_PAUSE_MS = 1_500;
+
     private static final String USE_OTHER =
             "use a store (or a newer version of it) that enforces If-None-Match: * atomically;"
                     + " otherwise two writers could both consider their write successful";
@@ -28,12 +36,14 @@ public final class StoreProbe {
                     + " provide according to their documentation; see docs/operations/object-store.md#requirements";
 
     private final ObjectStore store;
+    private final Scheduler scheduler;
     private final String prefix;
     private final String firstKey;
     private final String racedKey;
 
-    private StoreProbe(ObjectStore store, String name) {
+    private StoreProbe(ObjectStore store, Scheduler scheduler, String name) {
         this.store = store;
+        this.scheduler = scheduler;
         this.prefix = "probe/" + name + "/";
         this.firstKey = prefix + "first";
         this.racedKey = prefix + "raced";
@@ -43,13 +53,13 @@ public final class StoreProbe {
      * Completes when every property holds. Fails with the kind of the first error (INVALID for a store that breaks a
      * promise); the message says which property failed and what to do.
      */
-    public static CompletableFuture<Void> check(ObjectStore store, Randomness randomness) {
-        return new StoreProbe(store, randomness.nextUuid().toString()).run();
+    public static CompletableFuture<Void> check(ObjectStore store, Scheduler scheduler, Randomness randomness) {
+        return new StoreProbe(store, scheduler, randomness.nextUuid().toString()).run();
     }
 
     /** Completes when the store answers a listing, without writing; fails as {@link #check} does. */
-    public static CompletableFuture<Void> checkListing(ObjectStore store, Randomness randomness) {
-        return new StoreProbe(store, randomness.nextUuid().toString()).listed();
+    public static CompletableFuture<Void> checkListing(ObjectStore store, Scheduler scheduler, Randomness randomness) {
+        return new StoreProbe(store, scheduler, randomness.nextUuid().toString()).listed();
     }
 
     private CompletableFuture<Void> run() {
@@ -99,19 +109,32 @@ public final class StoreProbe {
                 .thenCompose(x -> expectContent(firstKey, "first"));
     }
 
+    /** A writer that is throttled has not won. If all of them are, the race is inconclusive. */
     private CompletableFuture<Void> race() {
         List<CompletableFuture<PutOutcome>> puts = IntStream.range(0, RACERS)
                 .mapToObj(i -> store.putIfAbsent(racedKey, body("race" + i)))
                 .toList();
         return CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new))
+                .handle((done, error) ->
+                        puts.stream().filter(put -> !isThrottled(put)).toList())
+                .thenCompose(counted -> CompletableFuture.allOf(
+                        (counted.isEmpty() ? puts : counted).toArray(CompletableFuture<?>[]::new)))
                 .thenCompose(x -> {
                     List<Integer> winners = IntStream.range(0, RACERS)
+                            .filter(i -> !isThrottled(puts.get(i)))
                             .filter(i -> puts.get(i).getNow(PutOutcome.ALREADY_EXISTS) == PutOutcome.CREATED)
                             .boxed()
                             .toList();
                     require(winners.size() == 1, winners.size() + " of " + RACERS + " concurrent writers succeeded");
                     return expectContent(racedKey, "race" + winners.get(0));
                 });
+    }
+
+    private static boolean isThrottled(CompletableFuture<PutOutcome> completed) {
+        return completed
+                .handle((outcome, error) ->
+                        error != null && FreshetException.of(error).kind() == ErrorKind.THROTTLED)
+                .getNow(false);
     }
 
     private CompletableFuture<Void> expectContent(String key, String expected) {
@@ -129,9 +152,20 @@ public final class StoreProbe {
                         page.objects().size() + " objects are listed instead of " + count));
     }
 
+    /** The outcome of a delete does not distinguish throttling from other failures, so each is retried. */
     private CompletableFuture<Void> delete() {
-        return store.delete(List.of(firstKey, racedKey))
-                .thenAccept(outcome -> require(outcome.failed().isEmpty(), "failed to delete " + outcome.failed()));
+        return RetryLoop.run(
+                () -> store.delete(List.of(firstKey, racedKey))
+                        .thenAccept(
+                                outcome -> require(outcome.failed().isEmpty(), "failed to delete " + outcome.failed())),
+                (error, failures, retry) -> pauseIf(failures < DELETE_TRIES, error, retry));
+    }
+
+    private void pauseIf(boolean isRetried, FreshetException error, Runnable retry) {
+        if (!isRetried) {
+            throw error;
+        }
+        scheduler.schedule(SAME_KEY_PAUSE_MS, retry);
     }
 
     private CompletableFuture<Void> cleanUp(FreshetException failure) {
@@ -152,7 +186,11 @@ public final class StoreProbe {
     }
 
     private CompletableFuture<Void> step(String what, String advice, Supplier<CompletableFuture<Void>> action) {
-        return action.get().handle((done, error) -> {
+        CompletableFuture<Void> attempts = RetryLoop.run(
+                action,
+                (error, failures, retry) ->
+                        pauseIf(error.kind() == ErrorKind.THROTTLED && failures < THROTTLED_TRIES, error, retry));
+        return attempts.handle((done, error) -> {
             if (error != null) {
                 FreshetException cause = FreshetException.of(error);
                 throw new FreshetException(
@@ -167,7 +205,8 @@ public final class StoreProbe {
 
     /** What the store itself answered comes with an advice of its own, which fits better unless a right is missing. */
     private static boolean saysWhatToDo(FreshetException failure) {
-        return failure.getCause() != null && failure.kind() != ErrorKind.DENIED;
+        return failure.kind() == ErrorKind.THROTTLED
+                || (failure.getCause() != null && failure.kind() != ErrorKind.DENIED);
     }
 
     private static void require(boolean holds, String otherwise) {

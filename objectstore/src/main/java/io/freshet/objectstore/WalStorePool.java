@@ -18,8 +18,8 @@ import java.util.function.Function;
  */
 public final class WalStorePool implements AutoCloseable {
     private final List<String> configured;
-    private final Function<String, ObjectStore> opener;
-    private final Map<String, ObjectStore> opened = new HashMap<>();
+    private final Function<String, FencingStore> opener;
+    private final Map<String, FencingStore> opened = new HashMap<>();
     private final Map<String, String> resolved = new HashMap<>();
     private boolean isClosed;
 
@@ -30,10 +30,16 @@ public final class WalStorePool implements AutoCloseable {
      * @throws FreshetException INVALID if a URI is malformed
      */
     public WalStorePool(
-            List<String> configured, MeterRegistry meters, Clock clock, Scheduler scheduler, Randomness randomness) {
+            List<String> configured,
+            int nodeId,
+            MeterRegistry meters,
+            Clock clock,
+            Scheduler scheduler,
+            Randomness randomness) {
         configured.forEach(ObjectStores::address);
         this.configured = configured.stream().distinct().toList();
-        this.opener = uri -> ObjectStores.openForWal(uri, meters, clock, scheduler, randomness);
+        this.opener = uri -> FencingStore.over(
+                ObjectStores.openForWal(uri, meters, clock, scheduler, randomness), nodeId, scheduler, meters);
         this.configured.forEach(uri -> opened.put(uri, opener.apply(uri)));
     }
 
@@ -42,7 +48,7 @@ public final class WalStorePool implements AutoCloseable {
      *
      * @throws FreshetException INVALID if the URI is malformed, UNAVAILABLE if the pool is closed
      */
-    public synchronized ObjectStore open(String uri) {
+    public synchronized FencingStore open(String uri) {
         if (isClosed) {
             throw new FreshetException(ErrorKind.UNAVAILABLE, "The WAL stores of this process are closed");
         }

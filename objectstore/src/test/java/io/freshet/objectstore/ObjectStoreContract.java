@@ -340,7 +340,9 @@ abstract class ObjectStoreContract {
 
     @Test
     void passesTheStartUpProbeAndIsLeftClean() {
-        get(StoreProbe.check(store(), io.freshet.common.runtime.Randomness.secure()));
+        try (StoreFixture probing = new StoreFixture()) {
+            get(StoreProbe.check(store(), probing.scheduler, probing.randomness));
+        }
         assertThat(get(store().list("probe/", "", 10)).objects()).isEmpty();
     }
 }

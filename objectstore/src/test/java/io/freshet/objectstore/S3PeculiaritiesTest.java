@@ -45,7 +45,7 @@ class S3PeculiaritiesTest {
 
     @Test
     void aStoreThatKnowsChecksumsGetsThem() {
-        get(StoreProbe.check(store, fixture.randomness));
+        get(StoreProbe.check(store, fixture.scheduler, fixture.randomness));
         assertThat(server.requests())
                 .contains("PUT checksum", "POST checksum")
                 .noneMatch(request -> request.contains("md5"));
@@ -54,7 +54,7 @@ class S3PeculiaritiesTest {
     @Test
     void aStoreThatRefusesChecksumsGetsAnMd5() {
         server.be(Quirk.NO_CHECKSUMS);
-        get(StoreProbe.check(store, fixture.randomness));
+        get(StoreProbe.check(store, fixture.scheduler, fixture.randomness));
         server.requests().clear();
         get(store.put("small", text("x")));
         get(store.delete(List.of("small")));
@@ -69,7 +69,7 @@ class S3PeculiaritiesTest {
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.DENIED));
         try (ObjectStore encrypted = fixture.over(
                 fixture.s3(server.storeUri("b") + "&encryption=aws:kms&kmsKey=kafka", "a", "b"), RetryPolicy.NONE)) {
-            get(StoreProbe.check(encrypted, fixture.randomness));
+            get(StoreProbe.check(encrypted, fixture.scheduler, fixture.randomness));
             get(encrypted.put("whole", List.of(ByteBuffer.wrap(randomBytes(20 << 20, 1)))));
             get(encrypted.putPieces("pieces", pieces(randomBytes(12 << 20, 2), 5 << 20)));
         }
@@ -95,7 +95,7 @@ class S3PeculiaritiesTest {
             names = {"MD5_FOR_DELETES", "NO_RIGHT_TO_DELETES"})
     void aStoreThatRefusesToDeleteSeveralIsAskedToDeleteOneByOne(Quirk quirk) {
         server.be(quirk);
-        get(StoreProbe.check(store, fixture.randomness));
+        get(StoreProbe.check(store, fixture.scheduler, fixture.randomness));
         List<String> keys = IntStream.range(0, 100).mapToObj(i -> "k" + i).toList();
         keys.forEach(key -> get(store.put(key, text("x"))));
         server.requests().clear();
@@ -109,7 +109,7 @@ class S3PeculiaritiesTest {
     @Test
     void aStoreWithoutConditionalPutsIsRefusedForThatReason() {
         server.be(Quirk.NO_CHECKSUMS, Quirk.NO_CONDITIONAL_PUTS);
-        assertThatThrownBy(() -> get(StoreProbe.check(store, fixture.randomness)))
+        assertThatThrownBy(() -> get(StoreProbe.check(store, fixture.scheduler, fixture.randomness)))
                 .hasMessageContaining("'write with put-if-absent'")
                 .hasMessageContaining("A header you provided implies functionality that is not implemented")
                 .hasMessageContaining("upgrade it or use another store")

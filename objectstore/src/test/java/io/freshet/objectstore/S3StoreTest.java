@@ -127,7 +127,7 @@ class S3StoreTest extends ObjectStoreContract {
             assertFails(missing.put("a", text("x")), ErrorKind.MISSING);
             assertFails(missing.read("a", 0, ByteBuffer.allocate(1)), ErrorKind.MISSING);
             assertFails(missing.list("", "", 10), ErrorKind.MISSING);
-            assertThatThrownBy(() -> get(StoreProbe.check(missing, fixture.randomness)))
+            assertThatThrownBy(() -> get(StoreProbe.check(missing, fixture.scheduler, fixture.randomness)))
                     .hasMessageContaining("s3://nowhere")
                     .hasMessageContaining("startup check 'list'")
                     .hasMessageContaining("check that the bucket exists");

@@ -8,12 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Scheduler;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
 import io.freshet.objectstore.memory.MemoryDriver;
 import io.freshet.objectstore.retry.RetryPolicy;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +26,14 @@ import org.junit.jupiter.api.Test;
 class StoreProbeTest {
     private final StoreFixture fixture = new StoreFixture();
     private final MemoryDriver memory = new MemoryDriver("test", Clock.system());
+    private long nowMs;
+
+    /** Skips the pauses. */
+    private final Scheduler scheduler = (delayMs, task) -> {
+        nowMs += delayMs;
+        task.run();
+        return () -> {};
+    };
 
     @AfterEach
     void close() {
@@ -32,10 +42,10 @@ class StoreProbeTest {
 
     private void assertFound(Broken driver, String step, ErrorKind kind) {
         ObjectStore store = fixture.over(driver, RetryPolicy.NONE);
-        assertThatThrownBy(() -> get(StoreProbe.check(store, fixture.randomness)))
+        assertThatThrownBy(() -> get(StoreProbe.check(store, scheduler, fixture.randomness)))
                 .hasMessageContaining("memory:test")
                 .hasMessageContaining("'" + step + "'")
-                .hasMessageContaining("to fix this, ")
+                .hasMessageContaining(kind == ErrorKind.THROTTLED ? "429" : "to fix this, ")
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(kind));
     }
@@ -90,6 +100,47 @@ class StoreProbeTest {
                 ErrorKind.INVALID);
     }
 
+    private static <T> CompletableFuture<T> throttled() {
+        return CompletableFuture.failedFuture(new FreshetException(ErrorKind.THROTTLED, "429"));
+    }
+
+    @Test
+    void aStoreThatAllowsOneWritePerSecondAndKeyPasses() {
+        Broken limited = new Broken(memory) {
+            private final Map<String, Long> writtenAtMs = new HashMap<>();
+
+            private boolean isTooSoon(String key) {
+                Long lastMs = writtenAtMs.put(key, nowMs);
+                return lastMs != null && nowMs - lastMs < 1_000;
+            }
+
+            @Override
+            public CompletableFuture<ObjectStore.PutOutcome> create(String key, Body body, String nonce) {
+                return isTooSoon(key) ? throttled() : memory.create(key, body, nonce);
+            }
+
+            @Override
+            public CompletableFuture<ObjectStore.DeleteOutcome> delete(Collection<String> keys) {
+                return keys.stream().filter(this::isTooSoon).count() > 0 ? throttled() : memory.delete(keys);
+            }
+        };
+        get(StoreProbe.check(fixture.over(limited, RetryPolicy.NONE), scheduler, fixture.randomness));
+        assertThat(get(memory.list("", "", 10)).objects()).isEmpty();
+    }
+
+    @Test
+    void aRaceInWhichAllWritersAreThrottledIsNotPassed() {
+        assertFound(
+                new Broken(memory) {
+                    @Override
+                    public CompletableFuture<ObjectStore.PutOutcome> create(String key, Body body, String nonce) {
+                        return key.endsWith("raced") ? throttled() : memory.create(key, body, nonce);
+                    }
+                },
+                "single winner of concurrent put-if-absent requests",
+                ErrorKind.THROTTLED);
+    }
+
     @Test
     void missingRightsAreNamed() {
         assertFound(
@@ -132,7 +183,7 @@ class StoreProbeTest {
     }
 
     /** Hands everything to another driver; tests override what is broken. */
-    private static class Broken implements StoreDriver {
+    static class Broken implements StoreDriver {
         private final StoreDriver driver;
 
         Broken(StoreDriver driver) {

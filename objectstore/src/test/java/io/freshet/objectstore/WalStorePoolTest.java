@@ -35,7 +35,7 @@ class WalStorePoolTest {
     }
 
     private WalStorePool pool(String... configured) {
-        return new WalStorePool(List.of(configured), meters, Clock.system(), scheduler, new Random(1)::nextLong);
+        return new WalStorePool(List.of(configured), 1, meters, Clock.system(), scheduler, new Random(1)::nextLong);
     }
 
     @Test

@@ -17,7 +17,6 @@ import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataFormat.Voter;
 import io.freshet.metadata.mirror.MirrorEnd;
 import io.freshet.metadata.mirror.MirrorMode;
-import io.freshet.objectstore.StoreProbe;
 import io.freshet.recovery.AutoFormat.RestoreMode;
 import io.freshet.recovery.VoterMeeting.Decision;
 import java.net.InetSocketAddress;
@@ -193,10 +192,7 @@ final class EmptyController {
                     "Waiting for all " + voterCount() + " voters to start before a new cluster is created in "
                             + store.describe() + "; the nodes " + ids(present) + " are running with this storage.uri");
         }
-        Waiting.on(
-                "the startup check of the object store " + store.describe(),
-                PROBE_TIMEOUT,
-                StoreProbe.check(store.writable(), randomness));
+        Waiting.on("the startup check of the object store " + store.describe(), PROBE_TIMEOUT, store.check(randomness));
         String clusterId = options.clusterId()
                 .orElseGet(() -> EmptyDirectory.randomId(randomness).toString());
         creation.decideOnce(new Decision(clusterId, present.subList(0, voterCount()), 0));

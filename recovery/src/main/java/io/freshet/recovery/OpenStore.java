@@ -10,6 +10,7 @@ import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
 import io.freshet.objectstore.ObjectStores;
+import io.freshet.objectstore.StoreProbe;
 import io.freshet.storage.inspect.ObjectBytes;
 import io.freshet.wal.s3.SlotFormat.EncodedSlot;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -65,6 +66,11 @@ public final class OpenStore implements AutoCloseable {
     /** The underlying store, for reading and writing its owner. */
     ObjectStore writable() {
         return store;
+    }
+
+    /** Runs the startup check, which writes to the store. */
+    CompletableFuture<Void> check(Randomness randomness) {
+        return StoreProbe.check(store, scheduler, randomness);
     }
 
     /** The first objects under {@code prefix}, {@link #KEYS_PER_PAGE} at most. */

@@ -69,10 +69,13 @@ final class PlacedWals implements AutoCloseable {
         return clients.computeIfAbsent(options.uriOf(recordedUri), uri -> new WalStoreClient(uri, timeouts.apply(uri)));
     }
 
-    /** Makes {@link #forEachStray} search this store too if that cluster has marked it, although no placement may list it. */
+    /**
+     * Makes {@link #forEachStray} search this store too if its mark has that cluster ID, although no placement may list it. The owner
+     * object is ignored, because a claim can have given the object store a new ID, and stray slots are only reported.
+     */
     void search(String uri, String clusterId) {
         WalStoreClient client = client(uri);
-        if (StoreMarks.belongsTo(client.mark(), clusterId)) {
+        if (StoreMarks.hasClusterId(client.mark(), clusterId)) {
             searched.put(client.uri(), client);
         }
     }

@@ -336,7 +336,6 @@ public final class Rebuild {
                         nextObjectId,
                         bucket.maxProducerId() + ID_MARGIN,
                         Math.max(wals.maxBrokerEpoch(), 0) + ID_MARGIN));
-        formerOwner(clusterId)
-                .ifPresent(id -> RememberedOwner.save(options.node().directory(), id));
+        owner.ifPresent(id -> RememberedOwner.save(options.node().directory(), id));
     }
 }

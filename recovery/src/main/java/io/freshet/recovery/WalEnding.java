@@ -148,7 +148,7 @@ public final class WalEnding {
     /** Includes stores that have lost their mark: a slot verifies against its key, so what is left in them is valid. */
     private static List<WalPlace> ownStores(PlacedWal wal) {
         return wal.places().stream()
-                .filter(place -> !place.isForeign(wal.clusterId()))
+                .filter(place -> !place.isForeign(wal.clusterId(), wal.main()))
                 .toList();
     }
 

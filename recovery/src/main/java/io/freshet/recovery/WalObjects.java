@@ -14,10 +14,14 @@ import java.util.stream.Stream;
 public final class WalObjects {
     private WalObjects() {}
 
-    /** The meaning of a placement, an end or a store's mark, as lines; empty if {@code key} names none of these, or does not exist. */
+    /** The meaning of a placement, an end or a store's mark or owner, as lines; empty if {@code key} names none of these, or does not exist. */
     public static Optional<List<String>> describe(OpenStore store, String key) {
         if (key.equals(ObjectKeys.WAL_STORE_MARK)) {
             return store.await(StoreMarks.read(store.writable())).map(mark -> List.of("Mark of a WAL store: " + mark));
+        }
+        if (key.equals(ObjectKeys.WAL_STORE_OWNER)) {
+            return store.await(StoreMarks.readOwner(store.writable()))
+                    .map(owner -> List.of("Owner of a WAL store (cluster ID and object store ID): " + owner));
         }
         return ObjectKeys.walOfNote(key)
                 .map(PlacedWals.Name::of)

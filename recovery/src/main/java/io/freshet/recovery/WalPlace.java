@@ -3,7 +3,6 @@ package io.freshet.recovery;
 
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalStore;
-import io.freshet.wal.s3.StoreMarks;
 import java.util.Optional;
 
 /** One store of a WAL's placement, and whether it still counts for that WAL. */
@@ -19,8 +18,8 @@ record WalPlace(WalStore recorded, WalStoreClient client) {
     }
 
     /** Whether the store belongs to another cluster now, so that objects under the WAL's keys are not its slots. */
-    boolean isForeign(String clusterId) {
-        return !client.mark().isEmpty() && !StoreMarks.belongsTo(client.mark(), clusterId);
+    boolean isForeign(String clusterId, OpenStore main) {
+        return !counts() && client.isForeign(clusterId, main);
     }
 
     Optional<String> problem() {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
+import io.freshet.broker.server.OwnerObject;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.wal.s3.StoreMarks;
+import io.freshet.wal.s3.WalStoreOwner;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -14,21 +16,25 @@ final class WalStoreClient implements AutoCloseable {
     private final String uri;
     private final @Nullable OpenStore store;
     private final String mark;
+    private final String owner;
     private volatile @Nullable String failure;
 
-    /** Opens the store and reads its mark. Blocks for {@code timeout} at most. */
+    /** Opens the store and reads its mark and its owner. Each request blocks for {@code timeout} at most. */
     WalStoreClient(String uri, Duration timeout) {
         this.uri = uri;
         OpenStore opened = null;
         String found = "";
+        String foundOwner = "";
         try {
             opened = OpenStore.open(uri, timeout);
             found = opened.await(StoreMarks.read(opened.writable())).orElse("");
+            foundOwner = opened.await(StoreMarks.readOwner(opened.writable())).orElse("");
         } catch (FreshetException e) {
             failure = String.valueOf(e.getMessage());
         }
         this.store = opened;
         this.mark = found;
+        this.owner = foundOwner;
     }
 
     String uri() {
@@ -38,6 +44,19 @@ final class WalStoreClient implements AutoCloseable {
     /** Empty if the store has none or is unreachable. */
     String mark() {
         return mark;
+    }
+
+    /** Whether the store belongs to another cluster than the one with this ID and this object store, as far as both record an owner. */
+    boolean isForeign(String clusterId, OpenStore main) {
+        if (!mark.isEmpty() && !StoreMarks.hasClusterId(mark, clusterId)) {
+            return true;
+        }
+        return !owner.isEmpty()
+                && OwnerObject.read(main.writable())
+                        .said()
+                        .filter(said -> !owner.equals(
+                                WalStoreOwner.name(clusterId, said.mark().storeId())))
+                        .isPresent();
     }
 
     /** Why the store is unreachable. */

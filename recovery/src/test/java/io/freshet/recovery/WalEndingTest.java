@@ -4,12 +4,15 @@ package io.freshet.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.broker.ownership.StoreOwner;
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.common.stream.StoreMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +70,18 @@ class WalEndingTest {
         }
         end(0, true);
         assertThat(wal.takeOver()).isEqualTo(8);
+    }
+
+    @Test
+    void slotsInStoresOfAnotherClusterWithTheSameIdAreNotKept() throws IOException {
+        for (String store : List.of("a", "b", "c")) {
+            Files.delete(temp.resolve(store).resolve(ObjectKeys.WAL_STORE_MARK));
+        }
+        Files.createDirectories(temp.resolve("main/meta"));
+        Files.write(
+                temp.resolve("main").resolve(StoreOwner.KEY),
+                new StoreOwner("old", 0, new StoreMark(new UUID(2, 2), 0)).encode());
+        assertThat(end(0, true).slotsKept()).isZero();
     }
 
     @Test

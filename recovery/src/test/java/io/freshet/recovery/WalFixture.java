@@ -28,6 +28,7 @@ import io.freshet.wal.s3.S3WalServices;
 import io.freshet.wal.s3.StoreStatus;
 import io.freshet.wal.s3.WalNotes;
 import io.freshet.wal.s3.WalRegistry;
+import io.freshet.wal.s3.WalStoreOwner;
 import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
@@ -107,11 +109,13 @@ final class WalFixture implements WalRegistry, NodeStorage, RecoveryListener, Au
      * for such writes and rejects later ones, after which a test can change the directories.
      */
     private WalStorePool newClients() {
-        return new WalStorePool(List.of(), new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure());
+        return new WalStorePool(
+                List.of(), 1, new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure());
     }
 
     private WalStores walStores(WalStorePool clients) {
-        return new WalStores(clients.open(uri("main")), clients::open, "old", 0);
+        return new WalStores(
+                clients.open(uri("main")), clients::open, new WalStoreOwner("old", new UUID(1, 1), List::of), 0);
     }
 
     String uri(String name) {

@@ -58,6 +58,15 @@ class StoreAdmissionIT {
         assertThat(run("first", "off", "b")).isEqualTo(first);
     }
 
+    @Test
+    void aNewClusterWithAReusedIdIsRejected() throws Exception {
+        String cluster = run("first", "off", "a");
+        Set<String> before = files("store");
+        MetadataFormat.format(temp.resolve("second"), cluster, 1, Uuid.randomUuid(), "127.0.0.1", 9093);
+        assertRefused("second", "off", false, cluster, "an earlier cluster with the same ID");
+        assertThat(files("store")).isEqualTo(before);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"off", "async", "sync"})
     void aStoreThatIsNotMountedIsNotMadeAnew(String mirror) throws Exception {

@@ -9,8 +9,10 @@ import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.StoreAddress;
 import java.net.URI;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -84,6 +86,19 @@ public record WalUris(List<String> s3, List<String> express) {
 
     private static FreshetException invalid(String message) {
         return new FreshetException(ErrorKind.INVALID, message);
+    }
+
+    /** A warning if the names of the express WAL's directory buckets show that two of them are in the same zone. */
+    public Optional<String> sharedZoneWarning() {
+        List<String> zones = express.stream()
+                .flatMap(uri -> ObjectStores.address(uri).zoneId().stream())
+                .toList();
+        return zones.stream()
+                .filter(zone -> Collections.frequency(zones, zone) > 1)
+                .findFirst()
+                .map(zone -> ExpressKeys.URIS + " lists " + Collections.frequency(zones, zone)
+                        + " directory buckets in zone " + zone + ", so the loss of that zone can lose acknowledged"
+                        + " records. Use one bucket in each of three zones");
     }
 
     public List<String> all() {

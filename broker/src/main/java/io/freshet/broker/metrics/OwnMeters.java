@@ -137,6 +137,7 @@ final class OwnMeters {
                         freshet_objectstore_bytes_total | op | Bytes transferred by successful requests
                         freshet_objectstore_latency_seconds | op | Request latency
                         freshet_objectstore_retries_total | op | Retried requests
+                        freshet_objectstore_fencing_failed | store | 1 while the store ignores conditional writes, which suspends WAL writes and takeovers in it
                         """),
                 part("Reads", """
                         freshet_storage_read_tail_total | | Reads served from the tail cache

@@ -26,6 +26,8 @@ public final class StoreJudge {
         BEHIND,
         /** The store names nobody, but holds objects that this cluster did not write. */
         STRANGERS,
+        /** The store has this cluster's ID, but holds objects from before this cluster's first broker registered. */
+        PREDECESSORS,
         /** The store names nobody and holds nothing that would prove it, but the brokers have another one. */
         EMPTIED,
         /** The store names this cluster, but the brokers have another one. */
@@ -49,7 +51,7 @@ public final class StoreJudge {
      * @param owner the cluster that the store names, by {@code meta/owner} or else by its metadata mirror
      * @param mark which store it is; empty if it has no {@code meta/owner}
      * @param missingObjects which of the objects that were looked up it lacks
-     * @param hasStrangers whether it holds objects that cannot be the claimant's; asked only if there is no owner and no live object
+     * @param hasStrangers whether it holds objects that cannot be the claimant's; asked only if there is no live object
      */
     public record StoreSays(
             Optional<String> owner, Optional<StoreMark> mark, List<Long> missingObjects, boolean hasStrangers) {
@@ -67,6 +69,9 @@ public final class StoreJudge {
             return Verdict.BEHIND;
         }
         if (isOurs) {
+            if (store.hasStrangers()) {
+                return Verdict.PREDECESSORS;
+            }
             boolean isSecond = cluster.store().isPresent()
                     && store.mark().isPresent()
                     && !store.mark().get().mayFollow(cluster.store().get());

@@ -83,6 +83,19 @@ class WalSettingsTest {
     }
 
     @Test
+    void warnsIfDirectoryBucketsShareAZone() {
+        String two = "s3://a--use1-az4--x-s3,s3://b--use1-az5--x-s3,";
+        assertThat(zoneWarning(two + "s3://c--d--use1-az4--x-s3?prefix=p"))
+                .contains("2 directory buckets in zone use1-az4");
+        assertThat(zoneWarning(two + "s3://a--use1-az6--x-s3")).isEmpty();
+        assertThat(zoneWarning("s3://a,s3://b,s3://c")).isEmpty();
+    }
+
+    private String zoneWarning(String uris) {
+        return config("wal.express.uris", uris).wal().uris().sharedZoneWarning().orElse("");
+    }
+
+    @Test
     void pacingFollowsTheStoreUnlessKeysAreSet() {
         String directoryBucket = "s3://wal--use1-az4--x-s3?prefix=p";
         assertThat(batching("express")).isEqualTo(Batching.FAST);

@@ -26,6 +26,8 @@ class StoreJudgeTest {
         // the usual start
         "us,   us,   3, 0, false, true,  OURS",
         "us,   '',   0, 0, false, false, OURS",
+        // a cluster ID that was used before
+        "us,   '',   0, 0, true,  false, PREDECESSORS",
         // the first start after an upgrade, and the first of all
         "'',   '',   3, 0, false, false, UNCLAIMED",
         "'',   '',   0, 0, false, false, UNCLAIMED",

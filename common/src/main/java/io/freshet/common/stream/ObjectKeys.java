@@ -16,6 +16,9 @@ public final class ObjectKeys {
     /** The mark of a store that holds WALs for a cluster. A rule that expires the slots removes it too, which reveals the loss. */
     public static final String WAL_STORE_MARK = WAL_PREFIX + "store-mark";
 
+    /** Identifies the cluster that owns a WAL store, and that cluster's object store. */
+    public static final String WAL_STORE_OWNER = WAL_PREFIX + "store-owner";
+
     /** The checkpoints of streams whose segments were all deleted are under this prefix. */
     public static final String CHECKPOINT_PREFIX = "checkpoints/";
 

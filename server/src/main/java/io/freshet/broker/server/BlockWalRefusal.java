@@ -7,6 +7,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.BlockWalMark;
 import io.freshet.wal.block.BlockWalCheck.Known;
+import io.freshet.wal.block.BlockWalCheck.Past;
 import io.freshet.wal.block.BlockWalVerdict;
 import io.freshet.wal.block.FoundBlockWal;
 import java.nio.file.Path;
@@ -30,7 +31,8 @@ record BlockWalRefusal(Path path, LastStart last, Known known, FoundBlockWal fou
                 "the block WAL at " + path + " is " + foundWord() + " of broker " + found.brokerId()
                         + (found.clusterId().isEmpty() ? "" : " of cluster " + found.clusterId())
                         + " and does not belong to this broker of cluster "
-                        + last.metadata().clusterId() + (known.word().isEmpty() ? "" : ", which used " + expected());
+                        + last.metadata().clusterId() + (known.word().isEmpty() ? "" : ", which used " + expected())
+                        + (known.past() == Past.NONE ? ", which has never registered" : "");
             case CONTINUE, FORMAT -> throw new IllegalStateException(verdict + " is not a rejection");
         };
     }

@@ -51,6 +51,7 @@ import io.freshet.protocol.ReservedPorts;
 import io.freshet.storage.StreamStorage;
 import io.freshet.storage.reclaim.MarkingStore;
 import io.freshet.wal.s3.S3Wal;
+import io.freshet.wal.s3.WalStoreOwner;
 import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
@@ -101,7 +102,12 @@ final class BrokerWiring {
 
     /** The metadata of the cluster, and the object store that belongs to it. */
     private record Quorum(
-            MetadataWiring wiring, QuorumNode node, ObjectStore store, StoreMark mark, WalStores walStores) {}
+            MetadataWiring wiring,
+            QuorumNode node,
+            ObjectStore store,
+            StoreMark mark,
+            WalStores walStores,
+            FencingHealth fencing) {}
 
     /** This broker's registration with the quorum. */
     private record Registration(long brokerEpoch, Membership membership, ReservedPorts ports, WalLanes lanes) {}
@@ -167,7 +173,7 @@ final class BrokerWiring {
         new ConsoleWiring(
                         context,
                         quorum.wiring,
-                        () -> consoleProblems(peers, lease, wal),
+                        () -> consoleProblems(peers, lease, wal, quorum.fencing),
                         wal::expressStores,
                         network::clients,
                         bootstrap,
@@ -186,6 +192,7 @@ final class BrokerWiring {
         readiness.ready(() -> {
             List<String> problems = new ArrayList<>(lease.isServingWithoutQuorum() ? List.of() : voterProblems.get());
             problems.addAll(hasLeft.getAsBoolean() ? List.of(IsolationWiring.HAS_LEFT) : problems(lease, streams, wal));
+            problems.addAll(quorum.fencing.problems());
             return problems;
         });
         return new Wired(
@@ -224,8 +231,11 @@ final class BrokerWiring {
         long sessionMs = config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
         long orphanGraceMs = config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS);
         ObjectStore store = new MarkingStore(found.store(), config.nodeId(), orphanGraceMs, runtime.clock());
-        WalStores walStores = new WalStores(store, pool::open, node.clusterId(), sessionMs);
-        return new Quorum(wiring, node, store, mark, walStores);
+        WalStoreOwner owner = new WalStoreOwner(
+                node.clusterId(), mark.storeId(), () -> node.manifests().wals());
+        WalStores walStores = new WalStores(store, pool::open, owner, sessionMs);
+        return new Quorum(
+                wiring, node, store, mark, walStores, new FencingHealth(config.wal(), found.store(), pool::open));
     }
 
     private void authenticate(Security security, Quorum quorum, HttpWiring http) {
@@ -280,7 +290,7 @@ final class BrokerWiring {
         long sessionMs = Waiting.on(
                 "The broker's first heartbeat", MetadataWiring.QUORUM_TIMEOUT, membership.sessionTimeoutMs());
         return new WalStores(
-                stores.main(), stores.opener(), stores.clusterId(), Math.max(sessionMs, stores.ownerLeaseMs()));
+                stores.main(), stores.opener(), stores.owner(), Math.max(sessionMs, stores.ownerLeaseMs()));
     }
 
     private boolean routesByZone(MetadataImage image) {
@@ -395,12 +405,14 @@ final class BrokerWiring {
     }
 
     /** Includes problems that do not affect readiness, because a restart or taking the broker out of service would make them worse. */
-    private List<String> consoleProblems(PeerHealth peers, LeaseHealth lease, WalWiring wal) {
+    private List<String> consoleProblems(PeerHealth peers, LeaseHealth lease, WalWiring wal, FencingHealth fencing) {
         List<String> problems = new ArrayList<>(readiness.notReadyReasons());
         problems.addAll(runtime.security().problems());
         problems.addAll(peers.problems());
         problems.addAll(lease.warnings());
         problems.addAll(wal.warnings());
+        problems.addAll(fencing.warnings());
+        config.wal().uris().sharedZoneWarning().ifPresent(problems::add);
         return problems;
     }
 

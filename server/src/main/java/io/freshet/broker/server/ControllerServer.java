@@ -17,7 +17,6 @@ import io.freshet.metadata.QuorumNode;
 import io.freshet.metadata.mirror.MirrorMode;
 import io.freshet.metadata.mirror.MirrorSettings;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.ObjectStores;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Optional;
@@ -102,8 +101,7 @@ public final class ControllerServer implements NodeServer {
         }
         ObjectStore store;
         try {
-            store = ObjectStores.open(
-                    config.storageUri(), runtime.meters(), runtime.clock(), runtime.scheduler(), runtime.randomness());
+            store = new StorageWiring(config, runtime).openUnchecked();
         } catch (FreshetException e) {
             LOG.warn("The metadata is not mirrored while this controller is the leader: {}", e.getMessage());
             return Optional.empty();

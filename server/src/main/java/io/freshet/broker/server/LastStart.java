@@ -46,10 +46,10 @@ public record LastStart(MetadataNode metadata, int brokerId) {
     }
 
     private Past past() {
-        if (FreshetVersion.of(metadata.image()) < FreshetVersion.CLUSTER) {
-            return Past.KEPT;
+        if (leads().isEmpty()) {
+            return metadata.image().cluster().brokers().containsKey(brokerId) ? Past.KEPT : Past.NONE;
         }
-        return leads().isEmpty() ? Past.NONE : Past.LOST;
+        return FreshetVersion.of(metadata.image()) < FreshetVersion.CLUSTER ? Past.KEPT : Past.LOST;
     }
 
     private record Led(String topic, int partition, long committedEnd, boolean isShared) {

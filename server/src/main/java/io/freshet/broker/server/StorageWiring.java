@@ -9,6 +9,7 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.metadata.MetadataFormat;
+import io.freshet.objectstore.FencingStore;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.StoreProbe;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /** Opens the object store and the streams as the configuration says. */
 final class StorageWiring {
     private static final Logger LOG = LoggerFactory.getLogger(StorageWiring.class);
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(60);
     private static final long INDEX_CACHE_BYTES = 64L << 20;
     private static final int INDEX_TAIL_HINT_BYTES = 128 << 10;
     private static final long READ_AHEAD_BYTES = 64L << 20;
@@ -63,10 +64,12 @@ final class StorageWiring {
      * store names the cluster of this directory; else when the store is known to be this cluster's ({@link StoreAdmission}).
      */
     OpenedStore openStore() {
-        ObjectStore store = ObjectStores.open(
-                config.storageUri(), runtime.meters(), runtime.clock(), runtime.scheduler(), runtime.randomness());
+        FencingStore store = openUnchecked();
         try {
-            Waiting.on(checkOf(store), PROBE_TIMEOUT, StoreProbe.checkListing(store, runtime.randomness()));
+            Waiting.on(
+                    checkOf(store),
+                    PROBE_TIMEOUT,
+                    StoreProbe.checkListing(store, runtime.scheduler(), runtime.randomness()));
             OwnerObject owner = OwnerObject.read(store);
             boolean isOurs = owner.said().isPresent()
                     && MetadataFormat.isFormatted(config.metadataDirectory())
@@ -83,6 +86,13 @@ final class StorageWiring {
         }
     }
 
+    /** Opens the store without sending a request. */
+    FencingStore openUnchecked() {
+        ObjectStore store = ObjectStores.open(
+                config.storageUri(), runtime.meters(), runtime.clock(), runtime.scheduler(), runtime.randomness());
+        return FencingStore.over(store, config.nodeId(), runtime.scheduler(), runtime.meters());
+    }
+
     private static void requireNoWalStore(ObjectStore store) {
         if (Waiting.on(checkOf(store), PROBE_TIMEOUT, store.stat(ObjectKeys.WAL_STORE_MARK))
                 .isPresent()) {
@@ -95,8 +105,10 @@ final class StorageWiring {
 
     /** Begins to open the configured WAL stores in the background. */
     WalStorePool openWalStores() {
+        config.wal().uris().sharedZoneWarning().ifPresent(LOG::warn);
         return new WalStorePool(
                 config.wal().uris().all(),
+                config.nodeId(),
                 runtime.meters(),
                 runtime.clock(),
                 runtime.scheduler(),
@@ -105,7 +117,7 @@ final class StorageWiring {
 
     /** Proves that the store can be written, read, listed and deleted from. */
     void prove(ObjectStore store) {
-        Waiting.on(checkOf(store), PROBE_TIMEOUT, StoreProbe.check(store, runtime.randomness()));
+        Waiting.on(checkOf(store), PROBE_TIMEOUT, StoreProbe.check(store, runtime.scheduler(), runtime.randomness()));
     }
 
     private static String checkOf(ObjectStore store) {
@@ -118,7 +130,7 @@ final class StorageWiring {
      * @param owner whose it said it was when it was opened
      * @param isProven whether it is known to keep its promises
      */
-    record OpenedStore(ObjectStore store, OwnerObject owner, boolean isProven) implements AutoCloseable {
+    record OpenedStore(FencingStore store, OwnerObject owner, boolean isProven) implements AutoCloseable {
         @Override
         public void close() {
             store.close();

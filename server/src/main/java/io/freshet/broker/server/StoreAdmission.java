@@ -115,17 +115,20 @@ final class StoreAdmission {
             owner = OwnerObject.read(opened.store());
         }
         Found found = look(metadata);
-        boolean isOpen = owner.clusterId().isEmpty() && found.objects.isEmpty();
         Claimant cluster = claimant(found.objects.size(), known);
-        StoreSays store = says(found.missing, isOpen && stranger(metadata).isPresent());
+        Optional<String> stranger = Optional.empty();
+        if (found.objects.isEmpty()) {
+            stranger = owner.clusterId().isEmpty() ? stranger(metadata) : ofPredecessor(metadata, cluster);
+        }
+        StoreSays store = says(found.missing, stranger.isPresent());
         StoreMark mark = switch (StoreJudge.judge(cluster, store)) {
             case OURS, UNCLAIMED -> own(cluster);
             case INHERITED -> inherit(cluster.clusterId());
             case ANOTHERS ->
                 throw refusal.another(cluster.clusterId(), store.owner().orElseThrow(), directory());
             case BEHIND -> throw behind(metadata, cluster.clusterId(), found);
-            case STRANGERS ->
-                throw refusal.strangers(cluster.clusterId(), stranger(metadata).orElse(""));
+            case STRANGERS -> throw refusal.strangers(cluster.clusterId(), stranger.orElse(""));
+            case PREDECESSORS -> throw refusal.predecessors(cluster.clusterId(), stranger.orElse(""));
             case EMPTIED -> throw refusal.emptied(cluster.clusterId());
             case SECOND -> throw refusal.second(cluster.clusterId());
         };
@@ -303,6 +306,34 @@ final class StoreAdmission {
                                 .toList()));
         boolean isKnown = states.stream().anyMatch(state -> state != ObjectState.UNKNOWN);
         return isKnown ? Optional.empty() : Optional.of(old.get(0).key());
+    }
+
+    /**
+     * An object of an earlier cluster with the same ID: the store has content, although no broker has registered yet. Metadata that was
+     * rebuilt from the store, and a store that an operator has claimed, are exempt.
+     */
+    private Optional<String> ofPredecessor(MetadataNode metadata, Claimant cluster) {
+        boolean isClaimed =
+                owner.said().filter(said -> said.mark().wordMs() > 0).isPresent();
+        if (isClaimed || cluster.rememberedOwner().isPresent() || hasHistory(metadata)) {
+            return Optional.empty();
+        }
+        Optional<String> key = firstKey();
+        if (key.isPresent()) {
+            // Its writer may have registered just now.
+            Waiting.on(
+                    "the catch-up with the metadata quorum",
+                    TIMEOUT,
+                    metadata.controller().barrier());
+        }
+        return key.filter(found -> !hasHistory(metadata));
+    }
+
+    private static boolean hasHistory(MetadataNode metadata) {
+        return !metadata.image().cluster().brokers().isEmpty()
+                || !metadata.image().topics().topicsById().isEmpty()
+                || !metadata.manifests().members().isEmpty()
+                || !metadata.manifests().wals().isEmpty();
     }
 
     private record Found(List<LiveObject> objects, List<Long> missing) {}

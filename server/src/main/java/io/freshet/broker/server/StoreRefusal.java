@@ -105,6 +105,14 @@ record StoreRefusal(String uri, String store) {
                 + claim(clusterId) + " --accept-loss 0");
     }
 
+    FreshetException predecessors(String clusterId, String key) {
+        return refused("The object store " + store + " contains objects (" + key
+                + ") of an earlier cluster with the same ID, " + clusterId
+                + ", but the metadata is new. For a new cluster, use a separate bucket, prefix or directory ("
+                + FreshetKeys.STORAGE_URI + "). If the metadata of these objects is lost, empty the metadata"
+                + " directories and run bin/freshet storage restore, or bin/freshet storage fsck --rebuild");
+    }
+
     FreshetException emptied(String clusterId) {
         return refused("The object store " + store + " has no recorded owner, but cluster " + clusterId
                 + " has already claimed an object store. The volume may not be mounted, or this "

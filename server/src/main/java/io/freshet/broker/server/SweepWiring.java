@@ -33,7 +33,7 @@ record SweepWiring(ServerConfig config, Runtime runtime) {
                     WalSweeper.ofWalStore(
                             sweep.in(stores.open(uri)),
                             brokerId -> metadata.manifests().wals(brokerId),
-                            stores.clusterId()));
+                            stores.owner()));
         }
     }
 }

@@ -4,6 +4,7 @@ package io.freshet.storage.reclaim;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.s3.StoreMarks;
+import io.freshet.wal.s3.WalStoreOwner;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -24,12 +25,8 @@ public final class WalSweeper implements AutoCloseable {
     }
 
     /** Sweeps a WAL store only while it has a mark of this cluster, because a wrong URI can name the store of another one. */
-    public static WalSweeper ofWalStore(SweepParts parts, IntFunction<List<WalState>> wals, String clusterId) {
-        return new WalSweeper(
-                parts,
-                wals,
-                () -> StoreMarks.read(parts.objectStore())
-                        .thenApply(mark -> mark.isPresent() && StoreMarks.belongsTo(mark.get(), clusterId)));
+    public static WalSweeper ofWalStore(SweepParts parts, IntFunction<List<WalState>> wals, WalStoreOwner owner) {
+        return new WalSweeper(parts, wals, () -> StoreMarks.isOwnedBy(parts.objectStore(), owner));
     }
 
     private WalSweeper(SweepParts parts, IntFunction<List<WalState>> wals, StoreSweep.Ownership ownership) {

@@ -17,15 +17,19 @@ import io.freshet.storage.fake.MemoryStreamMetadata;
 import io.freshet.storage.fake.StorageFixture;
 import io.freshet.storage.fake.TestOwner;
 import io.freshet.wal.s3.StoreMarks;
+import io.freshet.wal.s3.WalStoreOwner;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ReclaimTest {
+    private static final WalStoreOwner OURS = new WalStoreOwner("ours", new UUID(1, 1), List::of);
+
     private final StorageFixture fixture = StorageFixture.idle(5);
     private TestOwner owner;
 
@@ -317,16 +321,20 @@ class ReclaimTest {
         String slot = ObjectKeys.slotKey(8, 1, 0);
         fixture.store.put(slot, List.of(ByteBuffer.allocate(1)));
         SweepParts parts = SweepParts.of(fixture.config, fixture.parts());
-        WalSweeper sweeper = WalSweeper.ofWalStore(parts, broker -> List.of(), "ours");
+        WalSweeper sweeper = WalSweeper.ofWalStore(parts, broker -> List.of(), OURS);
         fixture.sim.advance(70_000);
         assertThat(fixture.store.keys()).as("without a mark").containsExactly(slot);
-        fixture.sim.await(StoreMarks.claim(fixture.store, "theirs", Randomness.secure()));
-        fixture.sim.advance(70_000);
-        assertThat(fixture.store.keys()).containsExactlyInAnyOrder(slot, ObjectKeys.WAL_STORE_MARK);
-        fixture.sim.await(fixture.store.delete(List.of(ObjectKeys.WAL_STORE_MARK)));
-        fixture.sim.await(StoreMarks.claim(fixture.store, "ours", Randomness.secure()));
-        fixture.sim.advance(70_000);
-        assertThat(fixture.store.keys()).containsExactly(ObjectKeys.WAL_STORE_MARK);
+        for (WalStoreOwner owner : List.of(
+                new WalStoreOwner("theirs", OURS.storeId(), List::of),
+                new WalStoreOwner("ours", new UUID(2, 2), List::of),
+                OURS)) {
+            fixture.sim.await(fixture.store.delete(List.copyOf(fixture.store.keys())));
+            fixture.sim.await(StoreMarks.claim(fixture.store, "sim://a", owner, Randomness.secure()));
+            fixture.store.put(slot, List.of(ByteBuffer.allocate(1)));
+            fixture.sim.advance(70_000);
+            assertThat(fixture.store.keys()).contains(ObjectKeys.WAL_STORE_MARK, ObjectKeys.WAL_STORE_OWNER);
+            assertThat(fixture.store.keys().contains(slot)).as("%s", owner).isNotEqualTo(owner.equals(OURS));
+        }
         sweeper.close();
     }
 

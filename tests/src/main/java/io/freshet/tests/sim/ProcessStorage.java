@@ -25,6 +25,7 @@ import io.freshet.wal.s3.S3WalConfig;
 import io.freshet.wal.s3.S3WalServices;
 import io.freshet.wal.s3.SealedWals;
 import io.freshet.wal.s3.SlotFormat;
+import io.freshet.wal.s3.WalStoreOwner;
 import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +96,11 @@ public final class ProcessStorage {
             this.objects = connect(buckets, buckets.main());
             buckets.all().forEach(bucket -> walBuckets.put(bucket.uri(), connect(buckets, bucket)));
             this.walStores = world.sabotage.walStores(
-                    new WalStores(objects, uri -> Objects.requireNonNull(walBuckets.get(uri)), "sim", buckets.leaseMs),
+                    new WalStores(
+                            objects,
+                            uri -> Objects.requireNonNull(walBuckets.get(uri)),
+                            new WalStoreOwner("sim", new UUID(1, 1), ports.catalog()::wals),
+                            buckets.leaseMs),
                     world,
                     process);
         }

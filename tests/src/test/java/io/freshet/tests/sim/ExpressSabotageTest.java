@@ -48,7 +48,7 @@ class ExpressSabotageTest {
     }
 
     private static WalStores inWalStores(WalStores real, Lie lie) {
-        return new WalStores(real.main(), uri -> lying(real.open(uri), lie), real.clusterId(), real.ownerLeaseMs());
+        return new WalStores(real.main(), uri -> lying(real.open(uri), lie), real.owner(), real.ownerLeaseMs());
     }
 
     private static boolean isExpressSlot(Object key) {
@@ -159,7 +159,7 @@ class ExpressSabotageTest {
                         (store, method, arguments) -> method.equals("put") && isExpressSlot(arguments[0])
                                 ? CompletableFuture.completedFuture(null)
                                 : null);
-                return new WalStores(main, real.opener(), real.clusterId(), real.ownerLeaseMs());
+                return new WalStores(main, real.opener(), real.owner(), real.ownerLeaseMs());
             }
         });
     }
@@ -180,7 +180,7 @@ class ExpressSabotageTest {
         requireFound("no wait for the lease", "Invariant 3", new Sabotage() {
             @Override
             public WalStores walStores(WalStores real, World world, SimProcess process) {
-                return new WalStores(real.main(), real.opener(), real.clusterId(), 0);
+                return new WalStores(real.main(), real.opener(), real.owner(), 0);
             }
         });
     }

@@ -83,7 +83,7 @@ public final class BlockWalCheck {
         }
         return switch (known.past) {
             case LOST -> false;
-            case NONE -> !found.clusterId().equals(owner.clusterId);
+            case NONE -> true; // records are written only after a registration, so an equal cluster ID was reused
             case KEPT -> !found.clusterId().isEmpty() && !found.clusterId().equals(owner.clusterId);
         };
     }

@@ -72,10 +72,9 @@ final class LateFences {
     private CompletableFuture<Void> put(Fence fence) {
         ObjectStore store = stores.open(fence.uri);
         String key = SlotWrite.keyOf(fence.key);
-        return StoreMarks.read(store)
-                .thenCompose(mark -> {
-                    if (mark.filter(found -> StoreMarks.belongsTo(found, stores.clusterId()))
-                            .isEmpty()) {
+        return StoreMarks.isOwnedBy(store, stores.owner())
+                .thenCompose(isOwned -> {
+                    if (!isOwned) {
                         throw new FreshetException(
                                 ErrorKind.UNAVAILABLE, store.describe() + " has no mark of this cluster");
                     }

@@ -51,7 +51,7 @@ final class StoreClaims {
         for (int i = 0; i < uris.size(); i++) {
             int index = i;
             ObjectStore store = stores.open(uris.get(i));
-            retries.verified(TRIES, () -> StoreMarks.claim(store, stores.clusterId(), randomness))
+            retries.verified(TRIES, () -> StoreMarks.claim(store, uris.get(index), stores.owner(), randomness))
                     .whenComplete((mark, error) -> answered(index, store, mark, error));
         }
         return result;

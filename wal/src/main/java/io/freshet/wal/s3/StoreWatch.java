@@ -109,7 +109,8 @@ final class StoreWatch {
         }
         return StoreMarks.claim(
                         store.target.store(),
-                        stores.clusterId(),
+                        placement.stores().get(store.index).uri(),
+                        stores.owner(),
                         parts.services().randomness())
                 .thenComposeAsync(mark -> admit(store, mark), tasks);
     }

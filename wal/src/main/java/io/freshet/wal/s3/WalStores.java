@@ -11,13 +11,14 @@ import java.util.function.Function;
  *
  * @param main the cluster's object store
  * @param opener the store for the URI in a {@link WalPlacement}. It must not block, and may throw {@link FreshetException}
- * @param clusterId written into the marks of the stores, so that two clusters cannot share one
+ * @param owner written into the stores, so that two clusters cannot share one
  * @param ownerLeaseMs the maximum time for which a broker acknowledges writes to an express WAL after the quorum has fenced it
  */
-public record WalStores(ObjectStore main, Function<String, ObjectStore> opener, String clusterId, long ownerLeaseMs) {
+public record WalStores(
+        ObjectStore main, Function<String, ObjectStore> opener, WalStoreOwner owner, long ownerLeaseMs) {
     /** For a process that can reach only the cluster's object store. */
     public static WalStores of(ObjectStore main) {
-        return new WalStores(main, WalStores::unknown, "", 0);
+        return new WalStores(main, WalStores::unknown, WalStoreOwner.NONE, 0);
     }
 
     private static ObjectStore unknown(String uri) {

@@ -86,6 +86,9 @@ class BlockWalCheckTest {
         assertThat(judge(newcomer, unnamed)).isEqualTo(BlockWalVerdict.FOREIGN);
         assertThat(judge(newcomer, strange, OTHER.word())).isEqualTo(BlockWalVerdict.FORMAT);
         assertThat(judge(newcomer, found(OTHER)))
+                .as("written by an earlier cluster with the same ID")
+                .isEqualTo(BlockWalVerdict.FOREIGN);
+        assertThat(judge(newcomer, found(OTHER.emptied())))
                 .as("claimed by a start that died before it registered")
                 .isEqualTo(BlockWalVerdict.CONTINUE);
         assertThat(judge(rebuilt, strange)).isEqualTo(BlockWalVerdict.CONTINUE);

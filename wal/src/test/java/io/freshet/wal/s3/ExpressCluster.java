@@ -6,6 +6,7 @@ import io.freshet.common.stream.WalState;
 import io.freshet.wal.s3.SimBucket.Fate;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** Virtual time, three stores, the main bucket and a quorum. */
@@ -32,7 +33,7 @@ final class ExpressCluster {
         return new WalStores(
                 main.client(host),
                 uri -> (reached.contains(uri) ? stores.get(URIS.indexOf(uri)) : unreachable).client(host),
-                "cluster",
+                new WalStoreOwner("cluster", new UUID(1, 1), quorum::states),
                 LEASE_MS);
     }
 

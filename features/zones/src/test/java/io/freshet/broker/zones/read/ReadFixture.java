@@ -35,6 +35,7 @@ import io.freshet.storage.format.SlotObjects;
 import io.freshet.storage.read.SegmentReader;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
+import io.freshet.wal.s3.WalStoreOwner;
 import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -53,6 +54,7 @@ import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -122,7 +124,7 @@ final class ReadFixture implements Clock, Scheduler, BrokerCalls, SegmentReader,
         reader = new ZoneReader(new ZoneReader.Parts(
                 2,
                 this,
-                new WalStores(slowStore(), walStores::get, "test", 0),
+                new WalStores(slowStore(), walStores::get, new WalStoreOwner("test", new UUID(1, 1), List::of), 0),
                 brokerId -> wals,
                 this,
                 this,
