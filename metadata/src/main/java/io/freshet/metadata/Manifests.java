@@ -80,8 +80,11 @@ public interface Manifests {
     /** Differs whenever {@link #wishes()} may differ; cheap. */
     long wishesVersion();
 
-    /** Whether the topic may have records in another WAL lane than the one that it names now. */
-    boolean hasLaneChanged(Uuid topicId);
+    /**
+     * The metadata offset of the last change of the topic's {@code wal.lane} that may have left records in a block WAL; −1 if there was
+     * none. It can be 0 for a change before {@link FreshetVersion#SCALE}.
+     */
+    long laneChangeOffset(Uuid topicId);
 
     /** Up to {@code limit} objects that manifests name, with ids above {@code afterObjectId}, ascending. */
     List<LiveObject> objects(long afterObjectId, int limit);

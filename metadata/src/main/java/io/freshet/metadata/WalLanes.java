@@ -11,48 +11,58 @@ import org.jspecify.annotations.Nullable;
  * Where records of a broker may lie that no object holds, and which store its objects are in.
  *
  * <p>In the log and on the wire it is one list of strings: the names, then {@code block@} with the mark of the block WAL and
- * {@code store@} with that of the store. Versions that know names only keep these entries as they are, and never find them: they look for
+ * {@code store@} with that of the store, and {@code settled@} with the settled offset. Versions that know names only keep these entries as they are, and never find them: they look for
  * lanes by name, and at the first.
  *
  * @param names the lanes that may hold records. The first one may hold those of topics that name no lane, or one that is not
  *     among them
  * @param block the block WAL that the broker used last; null if it never had one, or an older version registered it
  * @param store the object store; null if an older version registered the broker
+ * @param settledOffset a metadata offset as of which the block WAL holds only uploaded records of topics that use another lane;
+ *     {@link #NOT_SETTLED} if the broker has reported none. Set only from {@link FreshetVersion#SCALE} on
  */
 public record WalLanes(
         List<String> names,
         @Nullable BlockWalMark block,
-        @Nullable StoreMark store) {
+        @Nullable StoreMark store,
+        long settledOffset) {
+    public static final long NOT_SETTLED = -1;
+
     /** Name of the lane that only its own broker can read. */
     public static final String BLOCK = "block";
 
     public static final String S3 = "s3";
     public static final String EXPRESS = "express";
 
-    public static final WalLanes NONE = new WalLanes(List.of(), null, null);
+    public static final WalLanes NONE = new WalLanes(List.of(), null, null, NOT_SETTLED);
 
     private static final String BLOCK_MARK = BLOCK + "@";
     private static final String STORE_MARK = "store@";
+    private static final String SETTLED = "settled@";
 
     public WalLanes {
         names = List.copyOf(names);
     }
 
     public static WalLanes of(List<String> names) {
-        return new WalLanes(names, null, null);
+        return new WalLanes(names, null, null, NOT_SETTLED);
     }
 
     /** The same broker with other lanes. */
     public WalLanes named(List<String> newNames) {
-        return new WalLanes(newNames, block, store);
+        return new WalLanes(newNames, block, store, settledOffset);
     }
 
     public WalLanes with(@Nullable BlockWalMark newBlock) {
-        return new WalLanes(names, newBlock, store);
+        return new WalLanes(names, newBlock, store, settledOffset);
     }
 
     public WalLanes in(@Nullable StoreMark newStore) {
-        return new WalLanes(names, block, newStore);
+        return new WalLanes(names, block, newStore, settledOffset);
+    }
+
+    public WalLanes settledAt(long offset) {
+        return new WalLanes(names, block, store, offset);
     }
 
     /** Whether any broker can take over a WAL of this lane. */
@@ -79,6 +89,9 @@ public record WalLanes(
         if (store != null) {
             entries.add(STORE_MARK + store.encode());
         }
+        if (settledOffset != NOT_SETTLED) {
+            entries.add(SETTLED + settledOffset);
+        }
         return entries;
     }
 
@@ -87,16 +100,19 @@ public record WalLanes(
         List<String> names = new ArrayList<>();
         BlockWalMark block = null;
         StoreMark store = null;
+        long settledOffset = NOT_SETTLED;
         for (String entry : entries) {
             if (entry.startsWith(BLOCK_MARK)) {
                 block = BlockWalMark.decode(entry.substring(BLOCK_MARK.length()))
                         .orElse(block);
             } else if (entry.startsWith(STORE_MARK)) {
                 store = StoreMark.decode(entry.substring(STORE_MARK.length())).orElse(store);
+            } else if (entry.startsWith(SETTLED)) {
+                settledOffset = Long.parseLong(entry.substring(SETTLED.length()).split(":", 2)[0]);
             } else {
                 names.add(entry);
             }
         }
-        return new WalLanes(names, block, store);
+        return new WalLanes(names, block, store, settledOffset);
     }
 }

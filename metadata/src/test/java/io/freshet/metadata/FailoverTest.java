@@ -30,9 +30,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.awaitility.Awaitility;
@@ -279,6 +281,39 @@ class FailoverTest {
                 .isTrue());
         join(1, "block");
         assertThat(led("t")).isEqualTo(Map.of(1, 4));
+    }
+
+    @Test
+    void aTopicThatLeftTheBlockWalFailsOverOnceItsLeaderHasSettledItsLastChange() {
+        join(1, "block", "s3");
+        node.createTopic("t", 4);
+        join(2, "s3");
+        setLane("s3");
+        assertThat(waiting()).hasSize(4);
+        WalLanes settled =
+                WalLanes.of(List.of("block", "s3")).settledAt(node.node.image().offset());
+        get(node.controller.noteLanes(1, session(1).brokerEpoch(), settled));
+        assertThat(waiting()).isEmpty();
+
+        setLane("block");
+        setLane("s3");
+        get(node.controller.noteLanes(1, session(1).brokerEpoch(), settled));
+        assertThat(waiting()).hasSize(4);
+
+        get(node.controller.noteLanes(
+                1, session(1).brokerEpoch(), settled.settledAt(node.node.image().offset())));
+        pass(4500, 2);
+        await(() -> assertThat(led("t")).isEqualTo(Map.of(2, 4)));
+    }
+
+    private void setLane(String lane) {
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "t");
+        assertThat(get(node.controller.legacyAlterConfigs(Map.of(topic, Map.of("wal.lane", lane)), false)))
+                .containsEntry(topic, ApiError.NONE);
+    }
+
+    private List<Failover.Stay> waiting() {
+        return Failover.of(node.node.image(), node.node.manifests(), Set.of(1)).waiting();
     }
 
     private CompletableFuture<Void> registering(int id) {

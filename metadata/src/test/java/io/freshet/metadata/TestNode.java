@@ -36,6 +36,7 @@ final class TestNode implements AutoCloseable {
     static final int NODE_ID = 1;
     private static final ConfigDef TOPIC_KEYS = new ConfigDef()
             .define("cleanup.policy", ConfigDef.Type.LIST, "delete", ConfigDef.Importance.LOW, "policy")
+            .define("wal.lane", ConfigDef.Type.STRING, "block", ConfigDef.Importance.LOW, "lane")
             .define("retention.ms", ConfigDef.Type.LONG, 1000L, ConfigDef.Importance.LOW, "retention");
 
     final QuorumNode node;

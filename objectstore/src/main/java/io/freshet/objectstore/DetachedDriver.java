@@ -8,6 +8,8 @@ import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
 import java.nio.ByteBuffer;
@@ -105,6 +107,11 @@ final class DetachedDriver implements StoreDriver {
     @Override
     public CompletableFuture<Optional<ObjectStat>> stat(String key) {
         return call(opened -> opened.stat(key));
+    }
+
+    @Override
+    public CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
+        return call(opened -> opened.scan(prefix, from));
     }
 
     @Override

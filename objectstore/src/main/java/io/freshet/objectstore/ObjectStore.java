@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Objects under string keys, strongly consistent: a read, stat or list that begins after a put or delete completed sees
@@ -77,6 +78,14 @@ public interface ObjectStore extends AutoCloseable {
     CompletableFuture<ListPage> list(String prefix, String startAfter, int maxKeys);
 
     /**
+     * The next page of all objects whose key begins with {@code prefix}, in the store's own order. Use it to list a whole prefix: a
+     * store that does not sort its keys reads the entire directory for each call of {@link #list}, but only once for a scan.
+     */
+    default CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
+        return list(prefix, from.startAfter(), StoreArguments.MAX_PAGE_KEYS).thenApply(ScanPage::of);
+    }
+
+    /**
      * Deletes objects, in batches of at most 1000 keys a request; keys that do not exist count as deleted. Completes
      * with the keys that could not be deleted, each with its reason (empty map: all gone).
      */
@@ -104,6 +113,39 @@ public interface ObjectStore extends AutoCloseable {
             if (hasMore && objects.isEmpty()) {
                 throw new IllegalArgumentException("An empty page must be the last page of a listing");
             }
+        }
+    }
+
+    /**
+     * Where a scan continues.
+     *
+     * @param startAfter only greater keys are returned; empty for all keys
+     * @param token the store's own position; null at the beginning, and in a store that sorts its keys
+     */
+    record ScanPosition(String startAfter, @Nullable String token) {
+        public static ScanPosition after(String key) {
+            return new ScanPosition(key, null);
+        }
+    }
+
+    /**
+     * One page of a scan, which may be empty even if it is not the last.
+     *
+     * @param isSorted whether the keys ascend, and are lower than those of all later pages
+     * @param next null after the last page
+     */
+    record ScanPage(
+            List<ObjectStat> objects,
+            boolean isSorted,
+            @Nullable ScanPosition next) {
+        public static ScanPage of(ListPage page) {
+            List<ObjectStat> objects = page.objects();
+            return new ScanPage(
+                    objects,
+                    true,
+                    page.hasMore()
+                            ? ScanPosition.after(objects.get(objects.size() - 1).key())
+                            : null);
         }
     }
 

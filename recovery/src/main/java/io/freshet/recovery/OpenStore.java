@@ -9,6 +9,8 @@ import io.freshet.common.runtime.Threads;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.freshet.objectstore.ObjectStores;
 import io.freshet.objectstore.StoreProbe;
 import io.freshet.storage.inspect.ObjectBytes;
@@ -16,8 +18,11 @@ import io.freshet.wal.s3.SlotFormat.EncodedSlot;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -73,9 +78,16 @@ public final class OpenStore implements AutoCloseable {
         return StoreProbe.check(store, scheduler, randomness);
     }
 
-    /** The first objects under {@code prefix}, {@link #KEYS_PER_PAGE} at most. */
+    /** Up to {@link #KEYS_PER_PAGE} objects under {@code prefix}; fewer only if there are no more. */
     List<ObjectStat> firstPage(String prefix) {
-        return await(store.list(prefix, "", KEYS_PER_PAGE)).objects();
+        List<ObjectStat> found = new ArrayList<>();
+        ScanPosition position = ScanPosition.after("");
+        while (position != null && found.size() < KEYS_PER_PAGE) {
+            ScanPage page = await(store.scan(prefix, position));
+            found.addAll(page.objects());
+            position = page.next();
+        }
+        return found.subList(0, Math.min(found.size(), KEYS_PER_PAGE));
     }
 
     /** The size and modification time of an object; empty if it does not exist. */
@@ -105,23 +117,27 @@ public final class OpenStore implements AutoCloseable {
         return await(store.putIfAbsent(key, fence.body())) == PutOutcome.CREATED;
     }
 
-    /** Hands every object under {@code prefix} to {@code visitor}, page by page. */
+    /** Hands every object under {@code prefix} to {@code visitor}, page by page in ascending key order. */
     void forEachPage(String prefix, Consumer<List<ObjectStat>> visitor) {
         forEachPage(prefix, "", visitor);
     }
 
     /** The same for keys behind {@code startAfter}. */
     void forEachPage(String prefix, String startAfter, Consumer<List<ObjectStat>> visitor) {
-        String after = startAfter;
-        while (true) {
-            ObjectStore.ListPage page = await(store.list(prefix, after, KEYS_PER_PAGE));
-            if (!page.objects().isEmpty()) {
+        NavigableMap<String, ObjectStat> unsorted = new TreeMap<>();
+        ScanPosition position = ScanPosition.after(startAfter);
+        while (position != null) {
+            ScanPage page = await(store.scan(prefix, position));
+            if (!page.isSorted()) {
+                page.objects().forEach(object -> unsorted.put(object.key(), object));
+            } else if (!page.objects().isEmpty()) {
                 visitor.accept(page.objects());
-                after = page.objects().get(page.objects().size() - 1).key();
             }
-            if (!page.hasMore()) {
-                return;
-            }
+            position = page.next();
+        }
+        List<ObjectStat> sorted = List.copyOf(unsorted.values());
+        for (int start = 0; start < sorted.size(); start += KEYS_PER_PAGE) {
+            visitor.accept(sorted.subList(start, Math.min(sorted.size(), start + KEYS_PER_PAGE)));
         }
     }
 

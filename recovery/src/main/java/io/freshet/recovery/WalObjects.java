@@ -36,7 +36,7 @@ public final class WalObjects {
                                         + ", version " + placement.version() + ":"),
                                 placement.stores().stream()
                                         .map(own -> "  " + own.uri()
-                                                + (own.isMarked() ? ", mark " + own.mark() : ", never reached")))
+                                                + (own.isMarked() ? ", mark " + own.mark() : ", not used")))
                         .toList());
     }
 

@@ -25,7 +25,7 @@ record WalPlace(WalStore recorded, WalStoreClient client) {
     Optional<String> problem() {
         String name = "store " + client.uri();
         if (!recorded.isMarked()) {
-            return Optional.of(name + " was never reached by the WAL's owner");
+            return Optional.of(name + " was not used by the WAL's owner");
         }
         if (client.failure().isPresent()) {
             return Optional.of(name + " is unreachable (" + client.failure().get() + ")");

@@ -151,6 +151,16 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         return acceptsAppends() && stream.usesOnly(WalKeys.S3) && writeMode() == WriteMode.OPEN;
     }
 
+    /** As {@link StreamLog#usesOnly}, and no append that selected another lane is still in progress. */
+    boolean usesOnly(String lane) {
+        lock.lock();
+        try {
+            return stream.usesOnly(lane);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     @Override
     public TopicIdPartition id() {
         return id;

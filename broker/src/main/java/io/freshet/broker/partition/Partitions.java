@@ -167,12 +167,30 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
         }
     }
 
+    /** The stream's monitor keeps a lane from an older configuration from being set after one from a newer configuration. */
     private void useLane(Partition partition) {
         StreamLog stream = partition.stream();
-        String lane = lanes.apply(partition.id().topic());
-        if (!lane.equals(stream.lane())) {
-            LOG.debug("Switching {} from WAL lane {} to {}", partition.id(), stream.lane(), lane);
-            stream.useLane(lane);
+        synchronized (stream) {
+            String lane = lanes.apply(partition.id().topic());
+            if (!lane.equals(stream.lane())) {
+                LOG.debug("Switching {} from WAL lane {} to {}", partition.id(), stream.lane(), lane);
+                stream.useLane(lane);
+            }
+        }
+    }
+
+    /**
+     * Whether the partition is open, no other lane of this broker holds records of it that are not uploaded, and none will until its
+     * topic's configuration changes again.
+     */
+    public boolean usesOnly(TopicPartition id, String lane) {
+        Slot slot = slots.get(id);
+        Partition partition = slot == null ? null : slot.partition;
+        if (partition == null) {
+            return false;
+        }
+        synchronized (partition.stream()) {
+            return partition.usesOnly(lane);
         }
     }
 
@@ -212,6 +230,7 @@ public final class Partitions implements PartitionLogs, MetadataNode.ImageListen
             return;
         }
         holder.partition = partition;
+        useLane(partition); // before the first append, and again below for a change in between
         synchronized (slot) {
             if (slot.closed) {
                 partition.close(slot.deleted);

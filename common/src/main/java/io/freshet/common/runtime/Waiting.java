@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,31 @@ public final class Waiting {
             Thread.currentThread().interrupt();
             throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while waiting for " + what, e);
         }
+    }
+
+    /** As {@link #on}, for work of any size: it times out only if {@code progress} does not change for {@code timeout}. */
+    public static <T> T whileProgressing(
+            String what, Duration timeout, LongSupplier progress, CompletableFuture<T> future) {
+        long before = progress.getAsLong();
+        while (true) {
+            forAMoment(timeout, future);
+            if (future.isDone()) {
+                return on(what, timeout, future);
+            }
+            long now = progress.getAsLong();
+            if (now == before) {
+                throw new FreshetException(
+                        ErrorKind.UNAVAILABLE,
+                        what + " made no progress for " + timeout.toSeconds()
+                                + " s; check the log for an unreachable object store or an overloaded machine");
+            }
+            before = now;
+        }
+    }
+
+    /** The result of {@code future}, however long it takes. For work that limits and logs each of its own steps. */
+    public static <T> T indefinitely(String what, CompletableFuture<T> future) {
+        return on(what, Duration.ofMillis(Long.MAX_VALUE), future);
     }
 
     /** The result of one of {@code tries} attempts: after UNAVAILABLE and INDETERMINATE it is made again. */

@@ -29,7 +29,12 @@ public record WalPlacement(int version, List<WalStore> stores) {
         return stores.isEmpty();
     }
 
-    /** The next version, with a new mark for one store. */
+    /** Whether enough stores are marked for an express WAL to acknowledge a slot. */
+    public boolean hasExpressQuorum() {
+        return stores.stream().filter(WalStore::isMarked).count() >= EXPRESS_QUORUM;
+    }
+
+    /** The next version, with a new mark for one store. An empty mark withdraws the store. */
     public WalPlacement withMark(int index, String mark) {
         List<WalStore> changed = new ArrayList<>(stores);
         changed.set(index, new WalStore(stores.get(index).uri(), mark));

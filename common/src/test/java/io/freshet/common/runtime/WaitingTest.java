@@ -11,6 +11,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 class WaitingTest {
@@ -48,5 +50,26 @@ class WaitingTest {
                     .hasMessageContaining(kind.name());
             assertThat(answers).hasSize(1);
         }
+    }
+
+    @Test
+    void waitsBeyondTheTimeoutWhileThereIsProgress() {
+        CompletableFuture<String> result = new CompletableFuture<>();
+        AtomicLong steps = new AtomicLong();
+        LongSupplier progress = () -> {
+            if (steps.incrementAndGet() == 5) {
+                result.complete("done");
+            }
+            return steps.get();
+        };
+        assertThat(Waiting.whileProgressing("The work", Duration.ofMillis(1), progress, result))
+                .isEqualTo("done");
+    }
+
+    @Test
+    void timesOutWithoutProgress() {
+        assertThatThrownBy(() ->
+                        Waiting.whileProgressing("The work", Duration.ofMillis(1), () -> 7, new CompletableFuture<>()))
+                .hasMessageContaining("The work made no progress");
     }
 }

@@ -71,7 +71,6 @@ final class ConfigCommands {
                 TopicImage topic = state.image().topics().getTopic(change.resourceName());
                 if (topic != null
                         && FreshetVersion.of(state.image()) >= FreshetVersion.CLUSTER
-                        && !state.manifests().members().hasLaneChanged(topic.id())
                         && !staysShared(state, change)) {
                     records.add(new LaneChangedRecord(topic.id()).versioned());
                 }

@@ -32,7 +32,7 @@ public final class FailoverForecast {
                 image,
                 standings,
                 (topicId, partition) -> wishes.getOrDefault(new PartitionKey(topicId, partition), MoveWish.NONE),
-                manifests::hasLaneChanged,
+                manifests::laneChangeOffset,
                 Integer.MAX_VALUE);
         return described(image, planner.plan(), lost);
     }

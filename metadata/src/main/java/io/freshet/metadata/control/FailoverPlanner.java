@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
@@ -40,19 +41,19 @@ final class FailoverPlanner {
     private final MetadataImage image;
     private final Map<Integer, Standing> standings;
     private final Wishes wishes;
-    private final Predicate<Uuid> hasLaneChanged;
+    private final ToLongFunction<Uuid> laneChangeOffset;
     private final int maxBatchBytes;
 
     FailoverPlanner(
             MetadataImage image,
             Map<Integer, Standing> standings,
             Wishes wishes,
-            Predicate<Uuid> hasLaneChanged,
+            ToLongFunction<Uuid> laneChangeOffset,
             int maxBatchBytes) {
         this.image = image;
         this.standings = standings;
         this.wishes = wishes;
-        this.hasLaneChanged = hasLaneChanged;
+        this.laneChangeOffset = laneChangeOffset;
         this.maxBatchBytes = maxBatchBytes;
     }
 
@@ -70,7 +71,7 @@ final class FailoverPlanner {
     private static FailoverPlanner of(Speculation state, Map<Integer, Standing> standings) {
         MemberView members = state.manifests().members();
         return new FailoverPlanner(
-                state.image(), standings, members::wishedOwner, members::hasLaneChanged, MAX_BATCH_BYTES);
+                state.image(), standings, members::wishedOwner, members::laneChangeOffset, MAX_BATCH_BYTES);
     }
 
     /** Where a partition was to move, {@link MoveWish#NONE} if nowhere. */
@@ -154,7 +155,8 @@ final class FailoverPlanner {
         String named = image.configs()
                 .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))
                 .get(LANE_CONFIG);
-        return !WalLanes.isShared(WalLanes.effective(leader.walLanes(), named)) || hasLaneChanged.test(topic.id());
+        return !WalLanes.isShared(WalLanes.effective(leader.walLanes(), named))
+                || laneChangeOffset.applyAsLong(topic.id()) > leader.settledOffset();
     }
 
     private List<ApiMessageAndVersion> move(Orphan orphan, Spread spread) {

@@ -3,6 +3,7 @@ package io.freshet.metadata.control;
 
 import io.freshet.common.stream.WalState;
 import io.freshet.metadata.MemberState;
+import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.state.ClusterState.Speculation;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param isStopping it wants to stop
  * @param hasOpenWal an S3 WAL of it is not sealed
  * @param walLanes lanes that may hold its records, the default first; none if any broker can read all that there is
+ * @param settledOffset see {@link WalLanes#settledOffset}
  */
 record Standing(
         int brokerId,
@@ -33,7 +35,8 @@ record Standing(
         boolean isLeaving,
         boolean isStopping,
         boolean hasOpenWal,
-        List<String> walLanes) {
+        List<String> walLanes,
+        long settledOffset) {
     /** Whether new leadership may come here. */
     boolean isWelcome() {
         return isServing && !isLeaving;
@@ -41,7 +44,7 @@ record Standing(
 
     /** The same broker once it is gone and its S3 WALs are sealed. */
     Standing lost() {
-        return new Standing(brokerId, rack, true, false, isLeaving, isStopping, false, walLanes);
+        return new Standing(brokerId, rack, true, false, isLeaving, isStopping, false, walLanes, settledOffset);
     }
 
     /** All brokers that are registered or once were, by id. */
@@ -91,8 +94,10 @@ record Standing(
             boolean isDrained,
             boolean hasOpenWal) {
         List<String> lanes = member == null || !member.lanes().mayHoldBlock() ? List.of() : member.walLanes();
+        long settledOffset =
+                member == null ? WalLanes.NOT_SETTLED : member.lanes().settledOffset();
         if (registered == null) {
-            return new Standing(id, null, true, false, false, false, hasOpenWal, lanes);
+            return new Standing(id, null, true, false, false, false, hasOpenWal, lanes, settledOffset);
         }
         boolean isGone = member != null && member.hasEnded();
         boolean isStopping = registered.inControlledShutdown();
@@ -104,6 +109,7 @@ record Standing(
                 isStopping || isDrained,
                 isStopping,
                 hasOpenWal,
-                lanes);
+                lanes,
+                settledOffset);
     }
 }

@@ -178,7 +178,7 @@ public final class ClusterState {
             } else if (change instanceof EntryRecord named) {
                 next = next.with(named);
             } else if (!isInTables) {
-                view.apply(own);
+                view.apply(own, batch.lastOffset());
                 changed = true;
                 isRepeatable &= isRepeatable(own);
                 if (isRepeatable && view.changeCount() >= MAX_UNWRITTEN_ROWS) {

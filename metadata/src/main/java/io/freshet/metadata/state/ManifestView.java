@@ -163,8 +163,13 @@ public final class ManifestView {
         return nextIds().nextObjectId();
     }
 
-    /** Folds one record in. */
+    /** Applies a record that has no offset yet, and so comes after all others. */
     public void apply(OwnRecord change) {
+        apply(change, Long.MAX_VALUE);
+    }
+
+    /** Applies a record of the batch that ends at {@code batchOffset}. */
+    void apply(OwnRecord change, long batchOffset) {
         if (held != null && held.apply(change)) {
             return;
         }
@@ -197,7 +202,7 @@ public final class ManifestView {
         } else if (change instanceof MoveWishRecord wish) {
             members.apply(wish);
         } else if (change instanceof LaneChangedRecord changed) {
-            members.apply(changed);
+            members.apply(changed, batchOffset);
         } else if (change instanceof RegistryRecord registered) {
             registry().apply(registered.commit());
         } else if (change instanceof OmittedRecord) {

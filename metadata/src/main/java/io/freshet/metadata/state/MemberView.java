@@ -50,9 +50,10 @@ public final class MemberView {
         return found;
     }
 
-    /** Whether the topic may have records in another WAL lane than the one that it names now. */
-    public boolean hasLaneChanged(Uuid topicId) {
-        return rows.get(Table.LANE_CHANGES, Rows.key(topicId)) != null;
+    /** See {@link io.freshet.metadata.Manifests#laneChangeOffset}. */
+    public long laneChangeOffset(Uuid topicId) {
+        byte[] value = rows.get(Table.LANE_CHANGES, Rows.key(topicId));
+        return value == null ? -1 : Rows.decodeId(value);
     }
 
     void apply(MemberRecord change) {
@@ -70,8 +71,8 @@ public final class MemberView {
         }
     }
 
-    void apply(LaneChangedRecord change) {
-        rows.put(Table.LANE_CHANGES, Rows.key(change.topicId()), Rows.encodeId(0));
+    void apply(LaneChangedRecord change, long offset) {
+        rows.put(Table.LANE_CHANGES, Rows.key(change.topicId()), Rows.encodeId(offset));
     }
 
     /** The partition is gone. */
@@ -80,7 +81,7 @@ public final class MemberView {
         if (rows.get(Table.MOVE_WISHES, wish) != null) {
             rows.delete(Table.MOVE_WISHES, wish);
         }
-        if (hasLaneChanged(topicId)) {
+        if (laneChangeOffset(topicId) >= 0) {
             rows.delete(Table.LANE_CHANGES, Rows.key(topicId));
         }
     }

@@ -247,8 +247,9 @@ final class StoredManifests implements Manifests {
     }
 
     @Override
-    public boolean hasLaneChanged(Uuid topicId) {
-        return store.get(Table.LANE_CHANGES, Rows.key(topicId)) != null;
+    public long laneChangeOffset(Uuid topicId) {
+        byte[] value = store.get(Table.LANE_CHANGES, Rows.key(topicId));
+        return value == null ? -1 : Rows.decodeId(value);
     }
 
     @Override

@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
  * WAL_FLOORS  brokerId int                         -> brokerEpoch long; the newest that was retired. For express WALs, 2^52 long follows in the key
  * MEMBERS     brokerId int                         -> brokerEpoch long, flags byte, count int, per lane length int, name
  * MOVE_WISHES topicId uuid, partition int          -> targetBrokerId int
- * LANE_CHANGES topicId uuid                        -> a long 0; the topic was made with another WAL lane
+ * LANE_CHANGES topicId uuid                        -> offset long of the last change of its WAL lane
  * REGISTRY    byte 0                               -> revision long, checksum int
  *             byte 1, key                          -> value; both in UTF-8
  *             byte 2, revision long                -> checksum int

@@ -33,6 +33,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 import org.junit.jupiter.api.Test;
 
 class FailoverPlannerTest {
+    private static final long CHANGE_OFFSET = 100;
     private static final long SEED = 20261121;
 
     /** A cluster drawn from one seed. */
@@ -82,7 +83,8 @@ class FailoverPlannerTest {
                     isLeaving,
                     isStopping,
                     random.nextInt(4) == 0,
-                    random.nextBoolean() ? List.of("s3") : lanes.get(random.nextInt(lanes.size())));
+                    random.nextBoolean() ? List.of("s3") : lanes.get(random.nextInt(lanes.size())),
+                    id % 3 + CHANGE_OFFSET - 1);
         }
 
         private void drawTopic(List<ApiMessage> records, String name, int brokers) {
@@ -123,7 +125,7 @@ class FailoverPlannerTest {
                             image,
                             standings,
                             (topic, partition) -> wishes.getOrDefault(topic + "-" + partition, MoveWish.NONE),
-                            laneChanges::contains,
+                            topic -> laneChanges.contains(topic) ? CHANGE_OFFSET : -1,
                             maxBytes)
                     .plan();
         }
@@ -163,7 +165,7 @@ class FailoverPlannerTest {
             boolean isShared = lanes.contains(named)
                     ? !named.equals("block")
                     : !lanes.get(0).equals("block");
-            return isShared && !laneChanges.contains(id);
+            return isShared && (!laneChanges.contains(id) || broker.settledOffset() >= CHANGE_OFFSET);
         }
     }
 

@@ -19,7 +19,8 @@ class ZonePlacementTest {
     private static Map<Integer, Standing> brokers(String zones) {
         Map<Integer, Standing> brokers = new TreeMap<>();
         for (int id = 0; id < zones.length(); id++) {
-            brokers.put(id, new Standing(id, zones.substring(id, id + 1), false, true, false, false, false, List.of()));
+            brokers.put(
+                    id, new Standing(id, zones.substring(id, id + 1), false, true, false, false, false, List.of(), -1));
         }
         return brokers;
     }

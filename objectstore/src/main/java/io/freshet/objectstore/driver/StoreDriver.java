@@ -7,7 +7,10 @@ import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.freshet.objectstore.PieceSource;
+import io.freshet.objectstore.StoreArguments;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -75,6 +78,11 @@ public interface StoreDriver extends AutoCloseable {
 
     /** As {@link io.freshet.objectstore.ObjectStore#list}. */
     CompletableFuture<ListPage> list(String prefix, String startAfter, int maxKeys);
+
+    /** As {@link io.freshet.objectstore.ObjectStore#scan}. */
+    default CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
+        return list(prefix, from.startAfter(), StoreArguments.MAX_PAGE_KEYS).thenApply(ScanPage::of);
+    }
 
     /** Deletes at most 1000 distinct keys; completes with those that are left, and why. */
     CompletableFuture<DeleteOutcome> delete(Collection<String> keys);

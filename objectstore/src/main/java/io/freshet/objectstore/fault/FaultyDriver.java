@@ -9,6 +9,8 @@ import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
 import io.freshet.objectstore.fault.Fault.Effect;
@@ -80,6 +82,11 @@ public final class FaultyDriver implements StoreDriver {
     @Override
     public CompletableFuture<Optional<ObjectStat>> stat(String key) {
         return meddle(Op.STAT, key, () -> driver.stat(key));
+    }
+
+    @Override
+    public CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
+        return meddle(Op.LIST, prefix, () -> driver.scan(prefix, from));
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.freshet.objectstore.PieceSource;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
@@ -76,6 +78,11 @@ public final class MeteredDriver implements StoreDriver {
     @Override
     public CompletableFuture<Optional<ObjectStat>> stat(String key) {
         return meter.measure("stat", 0, () -> driver.stat(key));
+    }
+
+    @Override
+    public CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
+        return meter.measure("list", 0, () -> driver.scan(prefix, from));
     }
 
     @Override

@@ -117,6 +117,14 @@ public final class RetryingObjectStore implements ObjectStore {
     }
 
     @Override
+    public CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
+        return checked(() -> {
+            StoreArguments.requireListing(prefix, from.startAfter(), StoreArguments.MAX_PAGE_KEYS);
+            return retries.run("list", () -> driver.scan(prefix, from));
+        });
+    }
+
+    @Override
     public CompletableFuture<ListPage> list(String prefix, String startAfter, int maxKeys) {
         return checked(() -> {
             StoreArguments.requireListing(prefix, startAfter, maxKeys);

@@ -3,6 +3,8 @@ package io.freshet.objectstore.s3;
 
 import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.freshet.objectstore.StoreArguments;
 import io.freshet.objectstore.driver.PageAssembly;
 import io.freshet.objectstore.driver.PageAssembly.Position;
@@ -24,11 +26,16 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 /**
  * Lists full pages of keys in ascending order, regardless of how the store orders and splits its responses. Directory buckets (S3
  * Express), recognized by their names, and some gateways, recognized by the first page that is out of order, do not sort keys. There,
- * each page reads the whole directory and keeps the lowest keys. Thread-safe.
+ * each page reads the whole directory and keeps the lowest keys, whereas a scan returns the responses as they are. Thread-safe.
  */
 final class OrderedListing {
     private static final Logger LOG = LoggerFactory.getLogger(OrderedListing.class);
     private static final String DIRECTORY_BUCKET = "--x-s3";
+
+    /** The token of a scan holds the store's continuation token or, if it sent none, the last key of its response. */
+    private static final String BY_TOKEN = "t";
+
+    private static final String BY_KEY = "k";
 
     private final S3AsyncClient client;
     private final S3Settings settings;
@@ -67,6 +74,32 @@ final class OrderedListing {
                     meter.countFurther("list");
                     return list(prefix, startAfter, maxKeys);
                 });
+    }
+
+    /** As {@link StoreDriver#scan}, but fails with the SDK's exceptions. */
+    CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
+        String token = from.token();
+        if (!isUnordered && token == null) {
+            return list(prefix, from.startAfter(), StoreArguments.MAX_PAGE_KEYS).thenApply(ScanPage::of);
+        }
+        Wanted wanted = new Wanted(prefix, from.startAfter(), StoreArguments.MAX_PAGE_KEYS);
+        Position position = token == null ? new Position(null, null) : positionOf(token);
+        return request(directoryOf(settings.keyPrefix() + prefix), position, wanted.maxKeys)
+                .thenApply(response -> new ScanPage(
+                        response.objects().stream().filter(wanted::includes).toList(),
+                        false,
+                        response.isTruncated()
+                                ? new ScanPosition(from.startAfter(), tokenOf(response.continuation(position)))
+                                : null));
+    }
+
+    private static String tokenOf(Position position) {
+        return position.token() != null ? BY_TOKEN + position.token() : BY_KEY + position.afterKey();
+    }
+
+    private static Position positionOf(String token) {
+        String value = token.substring(1);
+        return token.startsWith(BY_TOKEN) ? new Position(value, null) : new Position(null, value);
     }
 
     private static boolean isAscending(String startAfter, List<ObjectStat> objects) {

@@ -7,6 +7,8 @@ import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.freshet.objectstore.PieceSource;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.objectstore.driver.StoreDriver;
@@ -230,6 +232,14 @@ public final class S3Driver implements StoreDriver {
                     failIf(error, "read", key);
                     return objectBytes;
                 });
+    }
+
+    @Override
+    public CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
+        return listing.scan(prefix, from).handle((page, error) -> {
+            failIf(error, "list", prefix);
+            return page;
+        });
     }
 
     @Override

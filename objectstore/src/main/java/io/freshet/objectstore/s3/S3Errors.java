@@ -147,7 +147,8 @@ public final class S3Errors {
 
     private static String describe(Throwable error) {
         if (error instanceof SdkServiceException answer) {
-            return "status " + answer.statusCode() + ", " + answer.getMessage();
+            String code = code(answer);
+            return "status " + answer.statusCode() + ", " + (code == null ? "" : code + ": ") + answer.getMessage();
         }
         if (isWithoutCredentials(error)) {
             return "no credentials were found (environment, system properties, web identity, profile, container, instance): "

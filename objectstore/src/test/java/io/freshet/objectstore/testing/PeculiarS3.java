@@ -86,6 +86,11 @@ public final class PeculiarS3 implements AutoCloseable {
         return new TreeMap<>(counts);
     }
 
+    /** Stores an object of one byte without a request. */
+    public synchronized void add(String key) {
+        objects.put(key, new Stored(new byte[1], ""));
+    }
+
     /** Answers the next requests with 503. */
     public void beBusy(int requests) {
         busy.set(requests);

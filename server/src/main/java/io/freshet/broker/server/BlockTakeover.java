@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.server;
 
+import io.freshet.broker.config.FreshetKeys;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -88,7 +89,8 @@ final class BlockTakeover implements AutoCloseable {
     private record Patience(Clock clock, long deadlineNs) {
         <T> T on(CompletableFuture<T> answer) {
             return Waiting.on(
-                    "the upload of a block WAL to the object store",
+                    "the upload of a block WAL to the object store, which may take an eighth of "
+                            + FreshetKeys.STORAGE_ORPHAN_GRACE_MS + " in total,",
                     Duration.ofNanos(Math.max(0, deadlineNs - clock.nanoTime())),
                     answer);
         }

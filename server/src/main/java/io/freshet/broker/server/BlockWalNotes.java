@@ -36,6 +36,8 @@ final class BlockWalNotes implements AutoCloseable {
     private final Supplier<@Nullable BlockWal> wal;
     private final Scheduler.Cancellable timer;
     private WalLanes told;
+    private long settledOffset = WalLanes.NOT_SETTLED;
+    private volatile boolean hasFailed;
 
     /** @param told what the registration said of the lanes */
     record Registration(int brokerId, long brokerEpoch, WalLanes told) {}
@@ -59,19 +61,26 @@ final class BlockWalNotes implements AutoCloseable {
         this.timer = scheduler.scheduleRepeatedly(PERIOD_MS, () -> note(false));
     }
 
+    /** Reports {@link WalLanes#settledOffset}. */
+    synchronized void settled(long offset) {
+        settledOffset = offset;
+        note(false);
+    }
+
     private synchronized CompletableFuture<Void> note(boolean isClosed) {
         BlockWal present = wal.get();
         if (present == null || present.failure().isPresent()) {
             return CompletableFuture.completedFuture(null);
         }
         WalLanes lanes = lanes(present, isClosed);
-        if (lanes.equals(told)) {
+        if (lanes.equals(told) && !hasFailed) {
             return CompletableFuture.completedFuture(null);
         }
         told = lanes;
         return metadata.controller()
                 .noteLanes(registration.brokerId, registration.brokerEpoch, lanes)
                 .whenComplete((done, error) -> {
+                    hasFailed = error != null;
                     if (error != null) {
                         LOG.info(
                                 "Failed to report the block WAL position to the metadata quorum: {}",
@@ -84,7 +93,9 @@ final class BlockWalNotes implements AutoCloseable {
         BlockWalMark mark = present.mark();
         boolean isEmpty = present.usedBytes() == 0;
         boolean isOver = isClosed || !settings.runs(WalKeys.BLOCK);
-        return told.named(isEmpty ? LaneNames.of(settings) : told.names())
+        boolean matchesSettings = isEmpty || settledOffset != WalLanes.NOT_SETTLED;
+        return told.named(matchesSettings ? LaneNames.of(settings) : told.names())
+                .settledAt(settledOffset)
                 .with(isEmpty && isOver ? mark.emptied() : mark);
     }
 

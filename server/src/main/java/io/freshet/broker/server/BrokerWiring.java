@@ -150,6 +150,14 @@ final class BrokerWiring {
         String bootstrap = networkWiring.bootstrap(registration.ports.byListener());
         new LoginPage(http.gate(), config.nodeId(), bootstrap).addTo(http.routes());
         new TokenEndpoint(http.gate()).addTo(http.routes());
+        BlockWalNotes notes = opened.add(
+                "notes on the block WAL",
+                new BlockWalNotes(
+                        quorum.node,
+                        new BlockWalNotes.Registration(config.nodeId(), registration.brokerEpoch, registration.lanes),
+                        config.wal(),
+                        wal::blockWal,
+                        runtime.scheduler()));
         StreamStorage streams = recoverStorage(quorum, registration, wal, blockWal);
 
         KafkaWiring kafka = new KafkaWiring(
@@ -187,6 +195,7 @@ final class BrokerWiring {
                 new IsolationWiring(context, reach, registration.membership, network, endOfService).start(opened);
         Gauge.builder("freshet.membership.isolated", () -> hasLeft.getAsBoolean() ? 1 : 0)
                 .register(runtime.meters());
+        watchLaneChanges(quorum, registration, context.topics().partitions(), notes);
         new FailoverWarning(config, quorum.node).logWhenItApplies();
         http.complete();
         readiness.ready(() -> {
@@ -262,14 +271,6 @@ final class BrokerWiring {
             Quorum quorum, Registration registration, WalWiring wal, BlockWalStart blockWal) {
         readiness.phase("recovering the write-ahead log");
         long brokerEpoch = registration.brokerEpoch;
-        opened.add(
-                "notes on the block WAL",
-                new BlockWalNotes(
-                        quorum.node,
-                        new BlockWalNotes.Registration(config.nodeId(), brokerEpoch, registration.lanes),
-                        config.wal(),
-                        wal::blockWal,
-                        runtime.scheduler()));
         WalStores walStores = withControllersLease(quorum.walStores, registration.membership);
         TakeoverWiring takeover = new TakeoverWiring(config, runtime, walStores, quorum.node, opened);
         StreamStorage streams = storageWiring.openStreams(
@@ -395,6 +396,14 @@ final class BrokerWiring {
                     LeaseExtension.start(lease, s3::checkFence, maxMs, runtime.clock(), quorum.wiring.heartbeats()));
         }
         return new LeaseHealth(lease, partitions::open, QuorumWatch.electionTime(config));
+    }
+
+    private void watchLaneChanges(
+            Quorum quorum, Registration registration, Partitions partitions, BlockWalNotes notes) {
+        var watching = new LaneSettlement(
+                        quorum.node, config.nodeId(), LaneNames.of(config.wal()), partitions::usesOnly, notes::settled)
+                .start(registration.lanes.names(), runtime.scheduler());
+        opened.add("lane settlement", watching::cancel);
     }
 
     private void watchForFailures(Quorum quorum, Registration registration, WalWiring wal) {

@@ -54,6 +54,8 @@ import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.protocol.RequestHandler;
 import io.freshet.storage.StreamStorage;
+import io.freshet.wal.s3.SealedWals;
+import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -208,9 +210,11 @@ final class KafkaWiring {
                         moving));
         metadata.addListener(partitions);
         metadata.addListener(traffic);
-        Waiting.on(
+        Counter slotsRead = runtime.meters().counter(SealedWals.SLOTS_READ);
+        Waiting.whileProgressing(
                 "Opening partitions",
                 OPEN_TIMEOUT,
+                () -> partitions.open().size() + (long) slotsRead.count(),
                 new OpenedAll(config.nodeId(), metadata, partitions, runtime).future());
         Metrics kafkaMetrics = opened.add("kafka metrics", new Metrics());
         MetricsRegistry yammer = new MetricsRegistry();

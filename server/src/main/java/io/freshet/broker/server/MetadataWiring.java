@@ -109,7 +109,11 @@ final class MetadataWiring {
     QuorumNode start(Optional<MirrorSettings> mirror, Readiness readiness, OpenedParts opened) {
         QuorumNode node = launch(mirror, readiness.liveness(), opened);
         readiness.phase("waiting for the metadata quorum's leader, and replaying the metadata log");
-        Waiting.on("the connection to the metadata quorum", QUORUM_TIMEOUT, node.ready());
+        Waiting.whileProgressing(
+                "the connection to the metadata quorum",
+                QUORUM_TIMEOUT,
+                () -> node.image().offset(),
+                node.ready());
         Waiting.on("the initial load of the ACLs", READY_TIMEOUT, rights.loaded());
         return node;
     }
@@ -271,7 +275,11 @@ final class MetadataWiring {
                 REGISTRATION_TRIES,
                 READY_TIMEOUT,
                 () -> node.controller().registerBroker(spec));
-        Waiting.on("the catch-up of the broker's metadata", READY_TIMEOUT, node.awaitOffset(registered.offset()));
+        Waiting.whileProgressing(
+                "the catch-up of the broker's metadata",
+                READY_TIMEOUT,
+                () -> node.image().offset(),
+                node.awaitOffset(registered.offset()));
         return registered;
     }
 

@@ -8,17 +8,18 @@ import io.freshet.metadata.mirror.MirrorStore;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** The object store as the metadata mirror needs it; does not own the store. */
 public record ObjectMirrorStore(ObjectStore store) implements MirrorStore {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
-    private static final int KEYS_PER_PAGE = 1000;
 
     @Override
     public CompletableFuture<Boolean> create(String key, List<ByteBuffer> body) {
@@ -46,15 +47,14 @@ public record ObjectMirrorStore(ObjectStore store) implements MirrorStore {
 
     @Override
     public CompletableFuture<List<String>> list(String prefix) {
-        return listFrom(prefix, "", new ArrayList<>());
+        return listFrom(prefix, ScanPosition.after(""), new TreeSet<>());
     }
 
-    private CompletableFuture<List<String>> listFrom(String prefix, String startAfter, List<String> found) {
-        return store.list(prefix, startAfter, KEYS_PER_PAGE).thenCompose(page -> {
+    private CompletableFuture<List<String>> listFrom(String prefix, ScanPosition from, SortedSet<String> found) {
+        return store.scan(prefix, from).thenCompose(page -> {
             page.objects().forEach(object -> found.add(object.key()));
-            return page.hasMore() && !page.objects().isEmpty()
-                    ? listFrom(prefix, found.get(found.size() - 1), found)
-                    : CompletableFuture.completedFuture(found);
+            ScanPosition next = page.next();
+            return next == null ? CompletableFuture.completedFuture(List.copyOf(found)) : listFrom(prefix, next, found);
         });
     }
 

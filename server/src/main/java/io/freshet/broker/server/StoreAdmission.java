@@ -24,6 +24,8 @@ import io.freshet.metadata.ObjectState;
 import io.freshet.metadata.state.ObjectsAtRest;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
@@ -278,8 +280,14 @@ final class StoreAdmission {
 
     private List<ObjectStat> listed(String prefix, int limit) {
         ObjectStore store = opened.store();
-        return Waiting.on("the listing of " + store.describe(), TIMEOUT, store.list(prefix, "", limit))
-                .objects();
+        List<ObjectStat> found = new ArrayList<>();
+        ScanPosition position = ScanPosition.after("");
+        while (position != null && found.size() < limit) {
+            ScanPage page = Waiting.on("the listing of " + store.describe(), TIMEOUT, store.scan(prefix, position));
+            found.addAll(page.objects());
+            position = page.next();
+        }
+        return found.subList(0, Math.min(found.size(), limit));
     }
 
     /**

@@ -45,7 +45,6 @@ import org.slf4j.LoggerFactory;
  */
 final class WalWiring {
     private static final Logger LOG = LoggerFactory.getLogger(WalWiring.class);
-    private static final Duration S3_OPEN_TIMEOUT = Duration.ofMinutes(10);
 
     private static final int S3_THREADS = 2;
     private static final int S3_QUEUE = 100_000;
@@ -264,9 +263,8 @@ final class WalWiring {
                 pacing.flight(),
                 parts.fitted.capacityBytes(lane),
                 config.kafka().getLong(WalKeys.WAL_S3_FENCE_RETENTION_MS));
-        S3Wal opened = Waiting.on(
+        S3Wal opened = Waiting.indefinitely(
                 "the opening of the " + describe(lane),
-                S3_OPEN_TIMEOUT,
                 S3Wal.open(
                         walConfig,
                         parts.stores,

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.freshet.objectstore.driver.Body;
 import io.freshet.tests.Slow;
 import io.freshet.wal.s3.WalStores;
@@ -132,13 +133,14 @@ class ExpressSabotageTest {
                                         .count()
                                 == 1;
                 return inWalStores(real, (store, method, arguments) -> {
-                    if (method.equals("list") && !arguments[0].equals(ObjectKeys.WAL_PREFIX)) {
-                        return store.list((String) arguments[0], (String) arguments[1], (int) arguments[2])
-                                .thenApply(page -> new ListPage(
+                    if (method.equals("scan") && !arguments[0].equals(ObjectKeys.WAL_PREFIX)) {
+                        return store.scan((String) arguments[0], (ScanPosition) arguments[1])
+                                .thenApply(page -> new ScanPage(
                                         page.objects().stream()
                                                 .filter(object -> !isSeenOnce.test(object.key()))
                                                 .toList(),
-                                        false));
+                                        page.isSorted(),
+                                        page.next()));
                     }
                     return isPut(method, arguments, true) && isSeenOnce.test((String) arguments[0])
                             ? store.putIfAbsent((String) arguments[0], body(arguments))

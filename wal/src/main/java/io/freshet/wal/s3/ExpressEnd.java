@@ -5,9 +5,9 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
-import io.freshet.common.stream.WalStore;
 import io.freshet.wal.s3.SlotFormat.SlotKey;
 import io.freshet.wal.s3.SlotFormat.SlotName;
 import java.util.ArrayList;
@@ -61,24 +61,24 @@ final class ExpressEnd {
 
     /** Completes with the end, when it is in the cluster's object store and every slot below it survives the loss of a store. */
     CompletableFuture<Long> find() {
-        CompletableFuture<Integer> listing = slots.list(wal.startSlot());
+        ExpressListing listing = slots.list(wal.startSlot());
         return retries.verified(TRIES, () -> WalNotes.readEnd(parts.stores.main(), wal.brokerId(), wal.brokerEpoch()))
                 .thenCompose(noted -> noted.isPresent()
                         ? CompletableFuture.completedFuture(noted.getAsLong())
                         : possibleEnd(listing).thenCompose(this::propose))
                 .thenCompose(end -> end <= wal.startSlot()
                         ? CompletableFuture.completedFuture(wal.startSlot())
-                        : listing.thenCompose(listed -> requireRedundant(end)));
+                        : listing.whenSettled().thenCompose(listed -> requireRedundant(end)));
     }
 
-    private CompletableFuture<Long> possibleEnd(CompletableFuture<Integer> listing) {
-        if (wal.placement().stores().stream().filter(WalStore::isMarked).count() < WalPlacement.EXPRESS_QUORUM) {
-            return CompletableFuture.completedFuture(
-                    wal.startSlot()); // its owner never had two stores, and cannot add one now
+    private CompletableFuture<Long> possibleEnd(ExpressListing listing) {
+        if (!wal.placement().hasExpressQuorum()) {
+            // Its owner holds no acknowledged slot, and cannot admit a second store now that it is fenced.
+            return CompletableFuture.completedFuture(wal.startSlot());
         }
-        return listing.thenCompose(listed -> listed < WalPlacement.EXPRESS_QUORUM
-                ? CompletableFuture.failedFuture(tooFewStores())
-                : endFrom(wal.startSlot()));
+        return listing.hasQuorum()
+                .thenCompose(hasQuorum ->
+                        hasQuorum ? endFrom(wal.startSlot()) : CompletableFuture.failedFuture(tooFewStores()));
     }
 
     /** A slot whose only copy is corrupt counts as a hole. If it can be fenced twice, it was never acknowledged. */
@@ -102,7 +102,7 @@ final class ExpressEnd {
 
     private CompletableFuture<Long> afterLostRace(long slot) {
         return ++lostRaces % LOST_RACES_BEFORE_LISTING == 0
-                ? slots.list(slot).thenCompose(listed -> fenceFrom(slot))
+                ? slots.list(slot).whenSettled().thenCompose(listed -> fenceFrom(slot))
                 : fenceFrom(slot);
     }
 
@@ -248,10 +248,17 @@ final class ExpressEnd {
         }
     }
 
+    /** Discarding records is an option only if the stores are known to have lost them. */
     private FreshetException tooFewStores() {
+        long lost = slots.stores().stream().filter(SlotPlace::isLost).count();
         return new FreshetException(
                 ErrorKind.UNAVAILABLE,
-                "Cannot take over " + WalKey.of(wal) + " without two of its three stores: " + slots.stores()
-                        + ". Restore access to a second store. " + WalEnd.howToDiscard(wal, wal.startSlot()));
+                "Cannot take over " + WalKey.of(wal) + " from slot '"
+                        + ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), wal.startSlot())
+                        + "' without two of its three stores: " + slots.stores() + ". "
+                        + (WalPlacement.EXPRESS_STORES - lost < WalPlacement.EXPRESS_QUORUM
+                                ? "Restore the contents of a second store. " + WalEnd.howToDiscard(wal, wal.startSlot())
+                                : "The takeover continues when a second store is available; if the errors persist,"
+                                        + " restore access to the stores"));
     }
 }

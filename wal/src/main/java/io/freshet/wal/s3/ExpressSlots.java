@@ -21,11 +21,6 @@ import java.util.concurrent.CompletableFuture;
  * place that it does not need. Used by tasks only.
  */
 final class ExpressSlots implements SlotSource {
-    /** How long a listing waits for the other places after two stores have responded, and how long for those two. */
-    private static final long LISTING_GRACE_MS = 100;
-
-    private static final long LISTING_DEADLINE_MS = 5_000;
-
     /** A read also asks the next place after this time, plus the time that the slot takes at 10 MB/s. */
     private static final long SLOW_READ_MS = 200;
 
@@ -54,36 +49,9 @@ final class ExpressSlots implements SlotSource {
         return main;
     }
 
-    /** Completes with the number of stores that were listed. Never fails. A listing may miss slots, so it proves no absence. */
-    CompletableFuture<Integer> list(long fromSlot) {
-        return new Listing().run(fromSlot);
-    }
-
-    private final class Listing {
-        private final CompletableFuture<Integer> result = new CompletableFuture<>();
-        private int answers;
-        private int listedStores;
-
-        CompletableFuture<Integer> run(long fromSlot) {
-            Scheduler.Cancellable deadline = retries.after(LISTING_DEADLINE_MS, this::complete);
-            for (SlotPlace place : places) {
-                place.list(fromSlot).whenComplete((done, error) -> answered(error == null && stores.contains(place)));
-            }
-            return result.whenComplete((count, error) -> deadline.cancel());
-        }
-
-        private void answered(boolean isListedStore) {
-            listedStores += isListedStore ? 1 : 0;
-            if (++answers == places.size()) {
-                complete();
-            } else if (isListedStore && listedStores == WalPlacement.EXPRESS_QUORUM) {
-                retries.after(LISTING_GRACE_MS, this::complete);
-            }
-        }
-
-        private void complete() {
-            result.complete(listedStores);
-        }
+    /** A listing may miss slots, so it proves no absence. */
+    ExpressListing list(long fromSlot) {
+        return new ExpressListing(stores, main, retries).start(fromSlot);
     }
 
     /** The size of a slot's data, or 0 if none is known. */
@@ -124,7 +92,7 @@ final class ExpressSlots implements SlotSource {
 
     @Override
     public CompletableFuture<NavigableMap<Long, Long>> sizes(long endSlot) {
-        return list(wal.startSlot()).thenApply(listed -> knownSizes(endSlot));
+        return list(wal.startSlot()).whenSettled().thenApply(listed -> knownSizes(endSlot));
     }
 
     /** Includes the slots that no listing has shown, with size 0, because a read looks for them in every place. */

@@ -110,8 +110,8 @@ public final class S3Wal implements WriteAheadLog {
 
     /**
      * Fences and seals the earlier WALs of the broker that are not sealed yet, registers this epoch's WAL and starts the lane,
-     * whose LSNs begin at 0. What the earlier ones hold stays for {@link SealedWals}, until {@link WalReclaim} frees them. Never
-     * blocks.
+     * whose LSNs begin at 0. What the earlier ones hold stays for {@link SealedWals}, until {@link WalReclaim} frees them. The
+     * sealing is retried for as long as it fails with a retriable error. Never blocks.
      *
      * @param uris the stores of the slots: none for the cluster's object store, one, or three if the epoch is that of an express WAL
      * @return fails with CORRUPT if acknowledged records are damaged or missing; UNAVAILABLE if store or quorum do not answer for

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for use by many threads; the work, and the readers' callbacks, run on the executor of the services, one at a time.
  */
 public final class SealedWals {
+    /** The name of the counter of slots that were read. */
+    public static final String SLOTS_READ = "freshet.wal.s3.sealed.slots.read";
+
     /** A pass waits this long for company since the last request came, and not longer than the second since the first. */
     private static final long GATHER_MS = 10;
 
@@ -105,7 +108,7 @@ public final class SealedWals {
         this.tasks = new SerialTasks(services.executor());
         this.retries = new LaneRetries(tasks, services.scheduler(), services.randomness());
         this.seals = new WalSeals(catalog);
-        this.slotsRead = services.meters().counter("freshet.wal.s3.sealed.slots.read");
+        this.slotsRead = services.meters().counter(SLOTS_READ);
     }
 
     /** The sealed WALs that hold records of the stream which end behind {@code fromOffset}, and are not freed. */

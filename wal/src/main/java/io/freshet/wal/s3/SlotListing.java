@@ -3,48 +3,58 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
-import java.util.List;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the slots of one WAL, page by page. */
 final class SlotListing {
-    private static final int PAGE_KEYS = 1000;
     private static final int TRIES = 10;
 
     private final ObjectStore store;
     private final LaneRetries retries;
+    private final Observer observer;
 
-    SlotListing(ObjectStore store, LaneRetries retries) {
-        this.store = store;
-        this.retries = retries;
+    /** Notified of the outcome of each request, on any thread. */
+    interface Observer {
+        /** @param error null if the store returned a page */
+        void responded(@Nullable Throwable error);
     }
 
-    /** Slots from {@code fromSlot} on with their sizes. Keys under the prefix that are no slots are passed over. */
+    SlotListing(ObjectStore store, LaneRetries retries) {
+        this(store, retries, error -> {});
+    }
+
+    SlotListing(ObjectStore store, LaneRetries retries, Observer observer) {
+        this.store = store;
+        this.retries = retries;
+        this.observer = observer;
+    }
+
+    /** Slots from {@code fromSlot} on with their sizes. Keys under the prefix that are not slots are skipped. */
     CompletableFuture<NavigableMap<Long, Long>> list(int brokerId, long brokerEpoch, long fromSlot) {
         String prefix = ObjectKeys.walPrefix(brokerId, brokerEpoch);
         String startAfter = fromSlot == 0 ? "" : ObjectKeys.slotKey(brokerId, brokerEpoch, fromSlot - 1);
-        return page(prefix, startAfter, new TreeMap<>());
+        return page(prefix, ScanPosition.after(startAfter), new TreeMap<>());
     }
 
     private CompletableFuture<NavigableMap<Long, Long>> page(
-            String prefix, String startAfter, NavigableMap<Long, Long> found) {
-        return retries.<ListPage>repeat(TRIES, () -> store.list(prefix, startAfter, PAGE_KEYS))
+            String prefix, ScanPosition from, NavigableMap<Long, Long> found) {
+        return retries.<ScanPage>repeat(
+                        TRIES, () -> store.scan(prefix, from).whenComplete((page, error) -> observer.responded(error)))
                 .thenCompose(page -> {
-                    List<ObjectStat> objects = page.objects();
-                    for (ObjectStat object : objects) {
+                    for (ObjectStat object : page.objects()) {
                         long slot = slotOf(prefix, object.key());
                         if (slot >= 0) {
                             found.put(slot, object.sizeBytes());
                         }
                     }
-                    if (!page.hasMore()) {
-                        return CompletableFuture.completedFuture(found);
-                    }
-                    return page(prefix, objects.get(objects.size() - 1).key(), found);
+                    ScanPosition next = page.next();
+                    return next == null ? CompletableFuture.completedFuture(found) : page(prefix, next, found);
                 });
     }
 

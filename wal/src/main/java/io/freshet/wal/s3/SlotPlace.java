@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,9 @@ final class SlotPlace {
     private final long fenceBytes;
     private final NavigableMap<Long, Long> dataSizes = new TreeMap<>();
     private final CompletableFuture<Void> verified;
-    private String problem = "no response";
+    private final AtomicLong listedPages = new AtomicLong();
+    private volatile String problem = "no response yet";
+    private boolean isLost;
     private boolean isSlow;
 
     /** An object under a slot's key that has been verified. */
@@ -60,10 +63,12 @@ final class SlotPlace {
             return CompletableFuture.completedFuture(null);
         }
         if (!store.isMarked()) {
+            isLost = true;
             return CompletableFuture.failedFuture(
-                    new FreshetException(ErrorKind.MISSING, "The WAL's owner never reached this store"));
+                    new FreshetException(ErrorKind.MISSING, "The WAL's owner did not use this store"));
         }
-        return retries.verified(TRIES, () -> StoreMarks.verify(store(), store));
+        return retries.verified(TRIES, () -> noting(StoreMarks.verify(store(), store)))
+                .whenComplete((done, error) -> isLost |= error != null && isFinal(FreshetException.of(error)));
     }
 
     /** Fails unless the store still has its mark. */
@@ -72,13 +77,30 @@ final class SlotPlace {
     }
 
     CompletableFuture<Void> list(long fromSlot) {
-        return noting(verified.thenCompose(
-                        done -> new SlotListing(store(), retries).list(wal.brokerId(), wal.brokerEpoch(), fromSlot))
+        return noting(verified.thenCompose(done -> new SlotListing(store(), retries, this::notePage)
+                        .list(wal.brokerId(), wal.brokerEpoch(), fromSlot))
                 .thenAccept(sizes -> sizes.forEach((slot, size) -> {
                     if (size > fenceBytes) {
                         dataSizes.put(slot, size);
                     }
                 })));
+    }
+
+    private void notePage(@Nullable Throwable error) {
+        note(error);
+        if (error == null) {
+            listedPages.incrementAndGet();
+        }
+    }
+
+    /** Grows while a listing makes progress. */
+    long listedPages() {
+        return listedPages.get();
+    }
+
+    /** Whether the store is known not to hold the WAL, so that waiting for it does not help. */
+    boolean isLost() {
+        return isLost;
     }
 
     /** Reads data or a fence, listed or not. Fails with MISSING or CORRUPT if this place has no usable object. */
@@ -130,9 +152,9 @@ final class SlotPlace {
         long slot = name.key().slot();
         return noting(verified.thenCompose(done -> retries.<PutOutcome>repeat(
                         TRIES,
-                        () -> store().putIfAbsent(
+                        () -> noting(store().putIfAbsent(
                                         SlotWrite.keyOf(name.key()),
-                                        format.fence(name).body())))
+                                        format.fence(name).body()))))
                 .thenCompose(outcome -> outcome == PutOutcome.CREATED
                         ? CompletableFuture.completedFuture(true)
                         : read(slot).thenApply(copy -> copy.content().isFence()))
@@ -147,9 +169,13 @@ final class SlotPlace {
     }
 
     private <T> CompletableFuture<T> noting(CompletableFuture<T> request) {
-        return request.whenComplete((result, error) -> problem = error == null
+        return request.whenComplete((result, error) -> note(error));
+    }
+
+    private void note(@Nullable Throwable error) {
+        problem = error == null
                 ? "available"
-                : String.valueOf(FreshetException.of(error).getMessage()));
+                : String.valueOf(FreshetException.of(error).getMessage());
     }
 
     private SlotKey slotKey(long slot) {

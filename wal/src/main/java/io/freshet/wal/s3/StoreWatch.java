@@ -22,12 +22,20 @@ import org.slf4j.LoggerFactory;
  * acknowledged with its help have been trimmed and both the quorum and the cluster's object store have the new mark. A store that was
  * unavailable when the WAL was opened is admitted in the same way.
  *
+ * <p>An express WAL that has no untrimmed slots during an outage withdraws the unavailable stores: their copies stop counting, and then
+ * their marks are removed from the placement. With fewer than two marks, the WAL is taken over without its stores. It acknowledges
+ * nothing until a second store is admitted, which the quorum rejects once the owner is fenced.
+ *
  * <p>Used by the lane only; {@link #statuses()} and {@link #outage()} may be called by any thread.
  */
 final class StoreWatch {
     private static final Logger LOG = LoggerFactory.getLogger(StoreWatch.class);
     private static final long PERIOD_MS = 1_000;
     private static final long RESPONSE_TIMEOUT_MS = 1_500;
+
+    /** Admitting a store takes longer than resuming its puts, so stores stay admitted through a shorter outage. */
+    private static final int OUTAGE_TICKS_BEFORE_WITHDRAWAL = 3;
+
     private static final String EMPTIED = "it has lost its contents, and is used again after the next upload";
 
     private final SlotLane.Parts parts;
@@ -36,7 +44,9 @@ final class StoreWatch {
     private final WalKey wal;
     private final List<Watched> watched = new ArrayList<>();
     private WalPlacement placement;
+    private int notedVersion;
     private boolean isNoting;
+    private int outageTicks;
     private Scheduler.@Nullable Cancellable timer;
     private volatile List<StoreStatus> statuses = List.of();
     private volatile boolean isAnyEmptied;
@@ -60,6 +70,7 @@ final class StoreWatch {
         this.parts = parts;
         this.stores = stores;
         this.placement = placement;
+        this.notedVersion = placement.version();
         this.lane = lane;
         this.wal = new WalKey(parts.config().brokerId(), parts.config().brokerEpoch());
         parts.slots().targets().all().forEach(target -> watched.add(new Watched(watched.size(), target)));
@@ -97,6 +108,30 @@ final class StoreWatch {
             }
         }
         start();
+        outageTicks = watched.size() > 1 && outage().isPresent() ? outageTicks + 1 : 0;
+        if (outageTicks >= OUTAGE_TICKS_BEFORE_WITHDRAWAL
+                && lane.endLsn() == parts.trimmer().startLsn()) {
+            withdrawUnavailable();
+        }
+    }
+
+    private void withdrawUnavailable() {
+        if (isNoting) {
+            return;
+        }
+        for (Watched store : watched) {
+            String problem = problem(store);
+            if (problem != null && placement.stores().get(store.index).isMarked()) {
+                store.target.revoke();
+                store.problem = problem;
+                placement = placement.withMark(store.index, "");
+            }
+        }
+        if (notedVersion < placement.version()) {
+            note().thenRun(() -> LOG.info(
+                    "Withdrew the unavailable stores of {}, whose records are all uploaded; a failover does not need them",
+                    wal));
+        }
     }
 
     private CompletableFuture<Void> ask(Watched store) {
@@ -126,6 +161,9 @@ final class StoreWatch {
     }
 
     private void compare(Watched store, Optional<String> mark) {
+        if (!store.target.isAdmitted()) {
+            return; // withdrawn while its mark was read
+        }
         if (mark.equals(Optional.of(placement.stores().get(store.index).mark()))) {
             store.problem = null;
             if (lane.slotsInFlight() == 0 && lane.endLsn() == parts.trimmer().startLsn()) {
@@ -152,24 +190,30 @@ final class StoreWatch {
                         "it is the same store as " + other.target.store().describe());
             }
         }
-        isNoting = true;
-        WalPlacement next = placement.withMark(store.index, mark);
-        placement = next;
-        return RetryLoop.start(() -> parts.registry().place(wal.brokerId(), wal.brokerEpoch(), next))
-                .thenCompose(noted -> WalNotes.writePlacement(stores.main(), wal.brokerId(), wal.brokerEpoch(), next))
-                .whenCompleteAsync(
-                        (done, error) -> noted(store, error == null),
-                        parts.slots().tasks());
-    }
-
-    private void noted(Watched store, boolean isNoted) {
-        isNoting = false;
-        if (isNoted) {
+        placement = placement.withMark(store.index, mark);
+        return note().thenRun(() -> {
             store.target.admit();
             store.target.putEnded(null);
             store.problem = null;
+            outageTicks = 0;
             lane.resumeSlots();
-        }
+        });
+    }
+
+    /** Records the placement in the quorum, and then in the cluster's object store. Completes within a task. */
+    private CompletableFuture<Void> note() {
+        isNoting = true;
+        WalPlacement next = placement;
+        return RetryLoop.start(() -> parts.registry().place(wal.brokerId(), wal.brokerEpoch(), next))
+                .thenCompose(noted -> WalNotes.writePlacement(stores.main(), wal.brokerId(), wal.brokerEpoch(), next))
+                .whenCompleteAsync(
+                        (done, error) -> {
+                            isNoting = false;
+                            if (error == null) {
+                                notedVersion = next.version();
+                            }
+                        },
+                        parts.slots().tasks());
     }
 
     private void publish() {

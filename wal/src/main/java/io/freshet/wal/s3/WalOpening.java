@@ -5,14 +5,18 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One opening of a lane: seals the WALs of earlier registrations, oldest first, then registers the new one. */
 final class WalOpening {
+    private static final Logger LOG = LoggerFactory.getLogger(WalOpening.class);
     private static final int TRIES = 10;
 
     private final S3WalConfig config;
@@ -78,10 +82,21 @@ final class WalOpening {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (WalState wal : wals) {
             if (wal.registration() < registration()) {
-                done = done.thenCompose(former -> recovery.seal(wal));
+                done = done.thenCompose(former -> seal(wal));
             }
         }
         return done;
+    }
+
+    /** Waits for unavailable or throttling stores indefinitely, because a restart would only begin the same work again. */
+    private CompletableFuture<Void> seal(WalState wal) {
+        return RetryLoop.run(() -> recovery.seal(wal), tasks::execute, (error, failures, retry) -> {
+            if (!LaneRetries.isPassing(error.kind())) {
+                throw error;
+            }
+            LOG.warn("Failed to seal {}; the broker's start waits, will retry: {}", WalKey.of(wal), error.getMessage());
+            retries.later(failures, retry);
+        });
     }
 
     private void checkIsOlder(WalState wal) {

@@ -56,6 +56,7 @@ class ExpressWalTest {
     @Test
     void withTwoStoresGoneItReportsThemAndResumesSoonAfterOneReturns() {
         S3Wal wal = cluster.open();
+        write(wal);
         set(0, DOWN);
         set(2, DOWN);
         SimEntry entry = append(wal);
@@ -67,6 +68,90 @@ class ExpressWalTest {
         set(0, UP);
         runtime.advance(850);
         assertThat(entry.isDurable()).isTrue();
+    }
+
+    @Test
+    void anUploadedWalIsTakenOverWithoutItsStoresAfterAnOutage() {
+        S3Wal wal = cluster.open();
+        write(wal);
+        runtime.await(wal.trim(wal.endLsn()));
+        cluster.stores.forEach(store -> store.network = DOWN);
+        runtime.advance(5_000);
+        runtime.await(cluster.takeOver(List.of()));
+        assertThat(cluster.wal().sealedEndSlot()).isEqualTo(1);
+    }
+
+    @Test
+    void storesAreWithdrawnOnlyAfterTheTrimAndAdmittedWhenTheyReturn() {
+        S3Wal wal = cluster.open();
+        write(wal);
+        set(0, DOWN);
+        set(2, DOWN);
+        SimEntry waiting = append(wal);
+        runtime.advance(10_000);
+        assertThat(cluster.wal().placement().stores()).allMatch(WalStore::isMarked);
+
+        runtime.await(wal.trim(wal.endLsn()));
+        runtime.advance(1_100);
+        assertThat(cluster.wal().placement().stores()).map(WalStore::isMarked).containsExactly(false, true, false);
+
+        set(0, UP);
+        runtime.advance(2_000);
+        assertThat(waiting.isDurable()).isTrue();
+        runtime.await(cluster.takeOver(URIS));
+        assertThat(cluster.wal().sealedEndSlot()).isEqualTo(2);
+    }
+
+    @Test
+    void anOwnerThatWithdrewItsStoresAcknowledgesNothingUntilTheQuorumAdmitsThem() {
+        S3Wal wal = cluster.open();
+        cluster.stores.forEach(store -> store.network = DOWN);
+        SimEntry entry = append(wal);
+        runtime.advance(5_000);
+        cluster.quorum.network = (op, key) -> op.equals("place") ? DOWN.next(op, key) : UP.next(op, key);
+        runtime.await(cluster.takeOver(List.of()));
+
+        cluster.stores.forEach(store -> store.network = UP);
+        runtime.advance(60_000);
+        assertThat(cluster.wal().sealedEndSlot()).isZero();
+        assertThat(entry.lsn).isNotDone();
+    }
+
+    @Test
+    void aListingThatMakesProgressHasNoDeadline() {
+        write(cluster.open());
+        for (SimBucket store : cluster.stores) {
+            String slot = store.keys().get(0);
+            for (int i = 0; i < 5_000; i++) {
+                store.copy(slot, slot + "." + i);
+            }
+            store.network = (op, key) -> op.equals("list") ? Fate.after(30_000, 0) : UP.next(op, key);
+        }
+        runtime.await(cluster.takeOver(URIS));
+        assertThat(cluster.wal().sealedEndSlot()).isEqualTo(1);
+    }
+
+    @Test
+    void aStartWaitsForTheStoresOfItsEarlierWal() {
+        write(cluster.open());
+        cluster.stores.forEach(store -> store.network = DOWN);
+        CompletableFuture<S3Wal> restart = cluster.start(URIS);
+        runtime.advance(900_000);
+        assertThat(restart).isNotDone();
+        cluster.stores.forEach(store -> store.network = UP);
+        runtime.await(restart);
+        assertThat(cluster.wal().sealedEndSlot()).isEqualTo(1);
+    }
+
+    @Test
+    void discardingIsSuggestedOnlyIfTwoStoresHaveLostTheirContents() {
+        write(cluster.open());
+        cluster.empty(0);
+        assertThatThrownBy(() -> runtime.await(cluster.takeOver(URIS.subList(0, 2))))
+                .hasMessageContaining("got no answer")
+                .hasMessageNotContaining("--accept-loss");
+        cluster.empty(1);
+        assertThatThrownBy(() -> runtime.await(cluster.takeOver(URIS))).hasMessageContaining("--accept-loss");
     }
 
     @Test
