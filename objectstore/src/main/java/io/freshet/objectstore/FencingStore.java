@@ -138,6 +138,11 @@ public final class FencingStore implements ObjectStore {
     }
 
     @Override
+    public CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
+        return store.scan(prefix, from);
+    }
+
+    @Override
     public CompletableFuture<ListPage> list(String prefix, String startAfter, int maxKeys) {
         return store.list(prefix, startAfter, maxKeys);
     }
