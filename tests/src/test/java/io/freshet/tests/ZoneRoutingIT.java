@@ -253,6 +253,12 @@ class ZoneRoutingIT {
             assertThat(metric(consumer.metrics(), "fetch-throttle-time-max", ""))
                     .isPositive();
         }
+        try (var producer = producer(slow)) {
+            write(producer, partitions("metered").subList(1, 2));
+            assertThat(metric(producer.metrics(), "produce-throttle-time-max", ""))
+                    .as("the relay's own partition has a quota of its own, which one record barely exceeds")
+                    .isBetween(1.0, 5_000.0);
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.freshet.broker.partition.RecordPolicies;
 import io.freshet.broker.peers.Peers;
 import io.freshet.broker.peers.QuestionRouter;
 import io.freshet.broker.produce.WriteRouter;
+import io.freshet.broker.quota.ClientQuotas;
 import io.freshet.broker.retention.RetentionGuards;
 import io.freshet.broker.traffic.TrafficByTopic;
 import io.freshet.common.runtime.Clock;
@@ -87,7 +88,12 @@ public record FeatureContext(
      * @param questions requests from other brokers
      */
     public record Endpoints(
-            ApiRouter kafka, Rights rights, HttpRoutes http, RegistryRoutes registry, QuestionRouter questions) {}
+            ApiRouter kafka,
+            Rights rights,
+            HttpRoutes http,
+            RegistryRoutes registry,
+            QuestionRouter questions,
+            ClientQuotas quotas) {}
 
     /**
      * How a feature reaches the other brokers.

@@ -124,8 +124,7 @@ final class PendingProduce {
         for (Slot slot : slots) {
             Throwable failure = slot.failure;
             if (failure != null) {
-                LOG.info("Closing the connection because a produce request with acks=0 failed: {}", failure.toString());
-                request.disconnect("a produce request with acks=0 failed");
+                request.disconnect("a produce request with acks=0 failed: " + failure);
                 return;
             }
         }

@@ -41,6 +41,12 @@ public record ProducePart(TopicProduceData topic, PartitionProduceData partition
         return last.values();
     }
 
+    /** Whether the batch is from an idempotent or transactional producer. */
+    public boolean hasProducerId() {
+        RecordBatch batch = firstBatch();
+        return batch != null && batch.hasProducerId();
+    }
+
     /** Returns null if there is no valid batch header; the append reports that. It also rejects any further batch. */
     @Nullable
     RecordBatch firstBatch() {

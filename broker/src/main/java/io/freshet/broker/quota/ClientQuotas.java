@@ -2,6 +2,7 @@
 package io.freshet.broker.quota;
 
 import io.freshet.metadata.MetadataNode;
+import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -12,6 +13,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.Sanitizer;
 import org.apache.kafka.image.ClientQuotasDelta;
+import org.apache.kafka.network.Session;
 import org.apache.kafka.server.config.ClientQuotaManagerConfig;
 import org.apache.kafka.server.config.QuotaConfig;
 import org.apache.kafka.server.quota.ClientQuotaEntity.ConfigEntity;
@@ -27,6 +29,7 @@ public final class ClientQuotas implements AutoCloseable {
     private final Metrics metrics;
     private final Time time;
     private volatile @Nullable UsageMeters meters;
+    private volatile @Nullable QuotaRouter router;
 
     public ClientQuotas(AbstractConfig config, Metrics metrics, Time time) {
         this.config = new QuotaConfig(config);
@@ -42,6 +45,29 @@ public final class ClientQuotas implements AutoCloseable {
                 changed.changes().forEach((entity, change) -> update(entity, change.changes()));
             }
         });
+    }
+
+    /** Installs the broker's one router of usage. */
+    public void route(QuotaRouter installed) {
+        router = installed;
+    }
+
+    @Nullable
+    QuotaRouter router() {
+        return router;
+    }
+
+    /** Counts what another broker has served for this one, and returns the throttle time in milliseconds. */
+    public int record(Usage usage) {
+        UsageMeters present = meters;
+        // Quotas do not depend on the address.
+        return present == null ? 0 : present.record(new Session(usage.user(), InetAddress.getLoopbackAddress()), usage);
+    }
+
+    /** The time in which the client's quotas allow this usage; 0 if none limits it. */
+    public double secondsOf(Usage usage) {
+        UsageMeters present = meters;
+        return present == null ? 0 : present.secondsOf(usage);
     }
 
     /** What counts the use of clients; null while there has been no quota. */

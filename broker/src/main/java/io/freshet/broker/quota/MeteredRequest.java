@@ -4,85 +4,50 @@ package io.freshet.broker.quota;
 import io.freshet.broker.api.DelegatingRequest;
 import io.freshet.protocol.KafkaRequest;
 import io.micrometer.core.instrument.Counter;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ShareFetchResponseData;
-import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
-import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ShareFetchRequest;
-import org.apache.kafka.common.requests.ShareFetchResponse;
 import org.apache.kafka.network.Session;
 import org.apache.kafka.server.quota.ControllerMutationQuota;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A request whose bytes and time are counted. The answer is sent at once and says how long the client has to pause; its connection
  * is not read for so long, whatever the client makes of that.
  */
 final class MeteredRequest extends DelegatingRequest {
-    private static final double PERCENT_PER_NANO = 100.0 / TimeUnit.SECONDS.toNanos(1);
+    private static final Logger LOG = LoggerFactory.getLogger(MeteredRequest.class);
 
     private final KafkaRequest request;
     private final UsageMeters meters;
     private final Counter pausedSeconds;
     private final Session session;
-    private final long producedBytes;
+    private final @Nullable QuotaRouter router;
+    private final RecordBytes bytes;
     private final long beganNanos;
     private final ControllerMutationQuota mutations;
     private volatile long threadNanos = -1;
 
-    MeteredRequest(KafkaRequest request, UsageMeters meters, Counter pausedSeconds) {
+    MeteredRequest(KafkaRequest request, UsageMeters meters, @Nullable QuotaRouter router, Counter pausedSeconds) {
         super(request);
         this.pausedSeconds = pausedSeconds;
         this.request = request;
         this.meters = meters;
         this.session = new Session(request.principal(), request.clientAddress());
-        this.producedBytes = request.body() instanceof ProduceRequest produce ? bytesOf(produce.data()) : 0;
+        this.router = router;
+        this.bytes = new RecordBytes(router);
+        if (request.body() instanceof ProduceRequest produce) {
+            bytes.add(produce.data());
+        }
         this.beganNanos = meters.time().nanoseconds();
         this.mutations = Mutations.quotaFor(request, session, meters);
-    }
-
-    private static long bytesOf(ProduceRequestData request) {
-        long bytes = 0;
-        for (ProduceRequestData.TopicProduceData topic : request.topicData()) {
-            for (ProduceRequestData.PartitionProduceData partition : topic.partitionData()) {
-                BaseRecords records = partition.records();
-                bytes += records == null ? 0 : records.sizeInBytes();
-            }
-        }
-        return bytes;
-    }
-
-    private static long bytesOf(FetchResponseData response) {
-        long bytes = 0;
-        for (FetchResponseData.FetchableTopicResponse topic : response.responses()) {
-            for (FetchResponseData.PartitionData partition : topic.partitions()) {
-                bytes += FetchResponse.recordsSize(partition);
-            }
-        }
-        return bytes;
-    }
-
-    private static long bytesOf(AbstractResponse response) {
-        if (response instanceof FetchResponse fetch) {
-            return bytesOf(fetch.data());
-        }
-        return response instanceof ShareFetchResponse fetch ? bytesOf(fetch.data()) : 0;
-    }
-
-    private static long bytesOf(ShareFetchResponseData response) {
-        long bytes = 0;
-        for (ShareFetchResponseData.ShareFetchableTopicResponse topic : response.responses()) {
-            for (ShareFetchResponseData.PartitionData partition : topic.partitions()) {
-                bytes += ShareFetchResponse.recordsSize(partition);
-            }
-        }
-        return bytes;
     }
 
     /** Makes a fetch ask for no more than its quota allows. */
@@ -118,40 +83,52 @@ final class MeteredRequest extends DelegatingRequest {
         threadNanos = meters.time().nanoseconds() - beganNanos;
     }
 
-    private int pauseMs(long fetchedBytes) {
-        long nowMs = meters.time().milliseconds();
-        String clientId = request.header().clientId();
-        long usedNanos = threadNanos >= 0 ? threadNanos : meters.time().nanoseconds() - beganNanos;
-        int pauseMs = meters.request()
-                .maybeRecordAndGetThrottleTimeMs(session, clientId, usedNanos * PERCENT_PER_NANO, nowMs);
-        if (producedBytes > 0) {
-            pauseMs = Math.max(
-                    pauseMs, meters.produce().maybeRecordAndGetThrottleTimeMs(session, clientId, producedBytes, nowMs));
+    /** Counts the request, each part on the broker that leads its partitions, and passes the longest throttle time on. */
+    private void record(IntConsumer end) {
+        boolean isProduce = request.body() instanceof ProduceRequest;
+        Usage usage = new Usage(
+                request.principal(),
+                request.header().clientId(),
+                isProduce ? bytes.total() : 0,
+                isProduce ? 0 : bytes.total(),
+                threadNanos >= 0 ? threadNanos : meters.time().nanoseconds() - beganNanos);
+        if (router == null || bytes.byOwner().isEmpty() || meters.secondsOf(usage) == 0) {
+            end.accept(Math.max(meters.record(session, usage), mutations.throttleTime()));
+            return;
         }
-        if (fetchedBytes > 0) {
-            pauseMs = Math.max(
-                    pauseMs, meters.fetch().maybeRecordAndGetThrottleTimeMs(session, clientId, fetchedBytes, nowMs));
+        long localBytes = bytes.total();
+        CompletableFuture<Integer> remoteMs = CompletableFuture.completedFuture(0);
+        for (Map.Entry<Integer, Long> owner : bytes.byOwner().entrySet()) {
+            localBytes -= owner.getValue();
+            remoteMs = remoteMs.thenCombine(router.record(owner.getKey(), usage.part(owner.getValue())), Math::max);
         }
-        return Math.max(pauseMs, mutations.throttleTime());
+        int localMs = meters.record(session, usage.part(localBytes));
+        remoteMs.thenAccept(pauseMs -> end.accept(Math.max(localMs, pauseMs))).exceptionally(error -> {
+            LOG.error("Failed to respond to request {} from {}", request.header(), request.connectionId(), error);
+            return null;
+        });
     }
 
     @Override
     public void respond(AbstractResponse response) {
-        int pauseMs = pauseMs(bytesOf(response));
-        if (pauseMs > 0) {
-            response.maybeSetThrottleTimeMs(pauseMs);
-            throttle(pauseMs);
-        }
-        request.respond(response);
+        bytes.add(response);
+        record(pauseMs -> {
+            if (pauseMs > 0) {
+                response.maybeSetThrottleTimeMs(pauseMs);
+                throttle(pauseMs);
+            }
+            request.respond(response);
+        });
     }
 
     @Override
     public void respondNothing(CompletableFuture<?> effect) {
-        int pauseMs = pauseMs(0);
-        if (pauseMs > 0) {
-            throttle(pauseMs);
-        }
-        request.respondNothing(effect);
+        record(pauseMs -> {
+            if (pauseMs > 0) {
+                throttle(pauseMs);
+            }
+            request.respondNothing(effect);
+        });
     }
 
     private void throttle(int pauseMs) {

@@ -33,7 +33,7 @@ public final class QuotaGate implements RequestHandler {
             next.handle(request);
             return;
         }
-        MeteredRequest metered = new MeteredRequest(request, meters, pausedSeconds);
+        MeteredRequest metered = new MeteredRequest(request, meters, quotas.router(), pausedSeconds);
         metered.limitFetch();
         next.handle(metered);
         metered.handled();

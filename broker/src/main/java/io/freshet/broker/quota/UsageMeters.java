@@ -3,8 +3,10 @@ package io.freshet.broker.quota;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.network.Session;
 import org.apache.kafka.server.config.ClientQuotaManagerConfig;
 import org.apache.kafka.server.config.QuotaConfig;
 import org.apache.kafka.server.quota.ClientQuotaManager;
@@ -27,6 +29,7 @@ record UsageMeters(
         ClientRequestQuotaManager request,
         ControllerMutationQuotaManager mutations) {
     private static final String THREADS = "freshet-";
+    private static final double PERCENT_PER_NANO = 100.0 / TimeUnit.SECONDS.toNanos(1);
 
     static UsageMeters create(
             ClientQuotaManagerConfig use, ClientQuotaManagerConfig mutations, Metrics metrics, Time time) {
@@ -48,6 +51,41 @@ record UsageMeters(
                     case QuotaConfig.CONTROLLER_MUTATION_RATE_OVERRIDE_CONFIG -> mutations;
                     default -> null;
                 });
+    }
+
+    /** Returns the throttle time in milliseconds. */
+    int record(Session session, Usage usage) {
+        long nowMs = time.milliseconds();
+        String clientId = usage.clientId();
+        int throttleMs = request.maybeRecordAndGetThrottleTimeMs(
+                session, clientId, usage.threadNanos() * PERCENT_PER_NANO, nowMs);
+        if (usage.producedBytes() > 0) {
+            throttleMs = Math.max(
+                    throttleMs,
+                    produce.maybeRecordAndGetThrottleTimeMs(session, clientId, (double) usage.producedBytes(), nowMs));
+        }
+        if (usage.fetchedBytes() > 0) {
+            throttleMs = Math.max(
+                    throttleMs,
+                    fetch.maybeRecordAndGetThrottleTimeMs(session, clientId, (double) usage.fetchedBytes(), nowMs));
+        }
+        return throttleMs;
+    }
+
+    /** See {@link ClientQuotas#secondsOf}. */
+    double secondsOf(Usage usage) {
+        return Math.max(
+                secondsOf(request, usage, usage.threadNanos() * PERCENT_PER_NANO),
+                Math.max(secondsOf(produce, usage, (double) usage.producedBytes()), secondsOf(fetch, usage, (double)
+                        usage.fetchedBytes())));
+    }
+
+    private static double secondsOf(ClientQuotaManager account, Usage usage, double amount) {
+        if (amount == 0 || !account.quotasEnabled()) {
+            return 0;
+        }
+        double limit = account.quota(usage.user(), usage.clientId()).bound();
+        return limit < (double) Long.MAX_VALUE ? amount / limit : 0;
     }
 
     void close() {

@@ -340,7 +340,12 @@ final class BrokerWiring {
                         kafka::routeWrites,
                         kafka::routeFetches),
                 new FeatureContext.Endpoints(
-                        kafka.router(), quorum.wiring.rights(), http.routes(), http.registryRoutes(), questions),
+                        kafka.router(),
+                        quorum.wiring.rights(),
+                        http.routes(),
+                        http.registryRoutes(),
+                        questions,
+                        kafka.clientQuotas()),
                 new PeerWiring(config, runtime, quorum.node).open(questions, opened),
                 new BuiltInRegistry());
     }
@@ -375,8 +380,7 @@ final class BrokerWiring {
 
     private KafkaServer acceptClients(Quorum quorum, Registration registration, KafkaWiring kafka, HttpWiring http) {
         Waiting.on("The broker's first heartbeat", MetadataWiring.QUORUM_TIMEOUT, registration.membership.ready());
-        KafkaServer network =
-                opened.add("network", networkWiring.start(registration.ports, kafka.entrance(quorum.node, opened)));
+        KafkaServer network = opened.add("network", networkWiring.start(registration.ports, kafka.entrance()));
         http.metrics().add(new RequestTimeSeries(network::requestTimes));
         ConnectionQuotas.of(
                         config.kafka(),

@@ -163,26 +163,25 @@ final class KafkaWiring {
     }
 
     /** What requests come to first: the router, behind the quotas of clients and the coordinators' lease check. */
-    RequestHandler entrance(MetadataNode metadata, OpenedParts opened) {
+    RequestHandler entrance() {
+        PartitionLogs partitions = Objects.requireNonNull(leased, "the partitions are not open");
+        return new QuotaGate(clientQuotas(), runtime.meters(), new LeaseGate(partitions, runtime.scheduler(), router));
+    }
+
+    /** The quotas of clients, once {@link #start} has returned. */
+    ClientQuotas clientQuotas() {
+        return Objects.requireNonNull(clientQuotas, "the partitions are not open");
+    }
+
+    /** Opens every partition that this broker owns, then the coordinators over them, and waits until all can serve. Returns the partitions. */
+    Partitions start(
+            MetadataNode metadata, StreamStorage streams, long brokerEpoch, ObjectStore store, OpenedParts opened) {
         ClientQuotas quotas = opened.add(
                 "quotas",
                 new ClientQuotas(
                         config.kafka(), opened.add("quota metrics", new Metrics()), new KafkaTime(runtime.clock())));
         quotas.follow(metadata);
         clientQuotas = quotas;
-        PartitionLogs partitions = Objects.requireNonNull(leased, "the partitions are not open");
-        return new QuotaGate(quotas, runtime.meters(), new LeaseGate(partitions, runtime.scheduler(), router));
-    }
-
-    /** The quotas of clients, once {@link #entrance} has returned. */
-    ClientQuotas clientQuotas() {
-        return Objects.requireNonNull(clientQuotas, "clients are not accepted yet");
-    }
-
-    /** Opens every partition that this broker owns, then the coordinators over them, and waits until all can serve. Returns the partitions. */
-    Partitions start(
-            MetadataNode metadata, StreamStorage streams, long brokerEpoch, ObjectStore store, OpenedParts opened) {
-
         PartitionContext context = new PartitionContext(
                 runtime.clock(),
                 topicConfigs,

@@ -5,6 +5,7 @@ import io.freshet.broker.api.DelegatingRequest;
 import io.freshet.broker.feature.Feature;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.zones.calls.EnvelopeCalls;
+import io.freshet.broker.zones.calls.MonitoredCalls;
 import io.freshet.broker.zones.context.ZoneContext;
 import io.freshet.broker.zones.context.ZonePart;
 import io.freshet.broker.zones.map.ClientZones;
@@ -12,6 +13,7 @@ import io.freshet.broker.zones.map.LiveZoneSettings;
 import io.freshet.broker.zones.map.Routes;
 import io.freshet.broker.zones.map.ZoneMaps;
 import io.freshet.broker.zones.meter.ZoneBytes;
+import io.freshet.broker.zones.quota.OwnerQuotas;
 import io.freshet.broker.zones.read.ReadPart;
 import io.freshet.broker.zones.relay.Relays;
 import io.freshet.broker.zones.route.ZoneRouting;
@@ -27,7 +29,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 public final class ZonesFeature implements Feature {
     /** Started in this order, so a request passes them from the last to the first: reader and relay, routing, meter. */
     private static final List<Function<ZoneContext, ZonePart>> PARTS =
-            List.of(Relays::new, ReadPart::start, ZoneRouting::new, ClientMeter::start);
+            List.of(Relays::new, ReadPart::start, ZoneRouting::new, ClientMeter::start, OwnerQuotas::start);
 
     private final Deque<ZonePart> started = new ArrayDeque<>();
 
@@ -53,7 +55,7 @@ public final class ZonesFeature implements Feature {
                         maps,
                         settings,
                         broker.services().clock()),
-                calls,
+                new MonitoredCalls(calls, broker.services().scheduler()),
                 new ZoneBytes(broker.services().meters()));
         PARTS.forEach(part -> feature.started.push(part.apply(context)));
         ClientZones clients = new ClientZones(maps, settings, interBrokerListener);

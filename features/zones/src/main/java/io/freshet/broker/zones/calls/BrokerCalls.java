@@ -15,7 +15,9 @@ public interface BrokerCalls {
         RELAY,
         WATCH,
         LOCATE,
-        FORWARD
+        FORWARD,
+        PING,
+        QUOTA
     }
 
     /** Serves the requests of one subject. */

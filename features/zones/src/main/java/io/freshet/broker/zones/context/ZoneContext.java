@@ -3,7 +3,7 @@ package io.freshet.broker.zones.context;
 
 import io.freshet.broker.config.ZoneSettings;
 import io.freshet.broker.feature.FeatureContext;
-import io.freshet.broker.zones.calls.BrokerCalls;
+import io.freshet.broker.zones.calls.MonitoredCalls;
 import io.freshet.broker.zones.map.Routes;
 import io.freshet.broker.zones.map.ZoneMap;
 import io.freshet.broker.zones.meter.ZoneBytes;
@@ -20,5 +20,5 @@ public record ZoneContext(
         Supplier<ZoneSettings> settings,
         Supplier<ZoneMap> map,
         Routes routes,
-        BrokerCalls calls,
+        MonitoredCalls calls,
         ZoneBytes bytes) {}

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.zones.relay;
 
+import static java.util.Objects.requireNonNull;
+
 import io.freshet.broker.api.DelegatingRequest;
 import io.freshet.broker.api.Replies;
+import io.freshet.broker.api.RequestTimeouts;
 import io.freshet.broker.api.Rights;
+import io.freshet.broker.produce.ProducePart;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.common.runtime.Clock;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,10 +41,25 @@ public final class ProduceRelay implements RequestHandler {
     private final Rights rights;
     private final BiConsumer<Integer, Integer> onRelayed;
     private final RequestHandler ordinary;
-    private final Map<String, Client> clients = new ConcurrentHashMap<>();
+    private final AcksZeroRequests acksZero = new AcksZeroRequests();
+    /** By connection ID and owner. Only a connection's event loop uses its inner map. */
+    private final Map<String, Map<Integer, Path>> paths = new ConcurrentHashMap<>();
 
-    /** A connection, and how many of its relayed requests have no response yet. */
-    private record Client(RelayConnection connection, AtomicInteger unanswered) {}
+    /** The messages of one connection for one owner. A failure affects no other path. */
+    private record Path(RelayConnection connection, AtomicInteger inFlight) {
+        Path() {
+            this(new RelayConnection(), new AtomicInteger());
+        }
+
+        /** A message has failed, and others have no result yet. */
+        boolean isDraining() {
+            return connection.isBroken() && inFlight.get() > 0;
+        }
+
+        boolean hasEnded() {
+            return connection.isBroken() && inFlight.get() == 0;
+        }
+    }
 
     /** @param onRelayed receives the owner and the number of record bytes of each message */
     public ProduceRelay(
@@ -78,23 +98,36 @@ public final class ProduceRelay implements RequestHandler {
 
     /** The relay's side. */
     @Override
-    public void handle(KafkaRequest request) {
+    public void handle(KafkaRequest received) {
         if (!topics.hasRoutes()) {
-            ordinary.handle(withoutZone(request));
+            ordinary.handle(withoutZone(received));
             return;
         }
-        Client known = clients.get(request.connectionId());
-        boolean isBroken = known != null && known.connection.isBroken();
-        ProduceSplit split = ProduceSplit.of(request, topics, rights, !isBroken);
+        KafkaRequest request = acksZero.keepingConnection(received);
+        Map<Integer, Path> known = paths.getOrDefault(request.connectionId(), Map.of());
+        ProduceSplit split = ProduceSplit.of(request, topics, rights, ownerId -> {
+            Path path = known.get(ownerId);
+            return path == null || !path.isDraining();
+        });
         if (split == null) {
             ordinary.handle(request);
-        } else if (known != null && isBroken && known.unanswered.get() == 0) {
-            // The client may have sent this request before it saw the error. On a new connection it resends all in
-            // order.
-            request.disconnect("an earlier produce request could not be relayed");
-        } else {
-            serve(request, split, known != null ? known : register(request));
+            return;
         }
+        Map<Integer, Path> byOwner = pathsOf(request);
+        for (Map.Entry<Integer, ProduceRequestData> part : split.byOwner().entrySet()) {
+            Path path = byOwner.get(part.getKey());
+            if (path != null && !path.hasEnded()) {
+                continue;
+            }
+            if (path != null && ProducePart.of(part.getValue()).stream().anyMatch(ProducePart::hasProducerId)) {
+                // This request may predate the error. On a new connection the producer resends all in order, and
+                // only an idempotent one does so without duplicates.
+                request.disconnect("an earlier produce request could not be relayed");
+                return;
+            }
+            byOwner.put(part.getKey(), new Path());
+        }
+        serve(request, split, byOwner);
     }
 
     /** The ordinary handler makes a producer with a zone wait for its first batch, which may be at a relay. */
@@ -109,21 +142,25 @@ public final class ProduceRelay implements RequestHandler {
                 };
     }
 
-    private Client register(KafkaRequest request) {
-        Client client = new Client(new RelayConnection(), new AtomicInteger());
+    private Map<Integer, Path> pathsOf(KafkaRequest request) {
         String connectionId = request.connectionId();
-        clients.put(connectionId, client);
-        request.whenDisconnected(() -> clients.remove(connectionId));
-        return client;
+        Map<Integer, Path> byOwner = paths.get(connectionId);
+        if (byOwner == null) {
+            byOwner = new HashMap<>();
+            paths.put(connectionId, byOwner);
+            request.whenDisconnected(() -> paths.remove(connectionId));
+        }
+        return byOwner;
     }
 
-    private void serve(KafkaRequest request, ProduceSplit split, Client client) {
+    private void serve(KafkaRequest request, ProduceSplit split, Map<Integer, Path> byOwner) {
         List<CompletableFuture<ProduceResponseData>> relayed = new ArrayList<>();
         int shares = split.byOwner().size();
         CompletableFuture<Void> allEnded = new CompletableFuture<>();
         try {
             split.byOwner()
-                    .forEach((ownerId, data) -> relayed.add(send(request, client, ownerId, data, shares, allEnded)));
+                    .forEach((ownerId, data) -> relayed.add(
+                            send(request, requireNonNull(byOwner.get(ownerId)), ownerId, data, shares, allEnded)));
         } finally {
             CompletableFuture.allOf(relayed.toArray(CompletableFuture<?>[]::new))
                     .whenComplete((none, error) -> allEnded.complete(null));
@@ -151,7 +188,7 @@ public final class ProduceRelay implements RequestHandler {
     /** Never fails. */
     private CompletableFuture<ProduceResponseData> send(
             KafkaRequest request,
-            Client client,
+            Path path,
             int ownerId,
             ProduceRequestData data,
             int shares,
@@ -159,12 +196,15 @@ public final class ProduceRelay implements RequestHandler {
         short version = request.header().apiVersion();
         RelayMessage message = RelayedRequest.encode(request, data, brokerId, shares);
         onRelayed.accept(ownerId, message.recordBytes());
-        client.unanswered.incrementAndGet();
-        CompletableFuture<ByteBuffer> result = relay.send(client.connection, ownerId, message, allEnded);
+        path.inFlight.incrementAndGet();
+        CompletableFuture<ByteBuffer> result = relay.send(path.connection, ownerId, message, allEnded)
+                .whenComplete((bytes, error) -> path.inFlight.decrementAndGet());
         message.release();
-        return result.thenApply(bytes -> RelayedResponses.decode(data, bytes, version))
-                .exceptionally(error -> RelayedResponses.failure(data, error))
-                .whenComplete((response, error) -> client.unanswered.decrementAndGet());
+        // A client that times out closes the connection, and also resends what other owners have appended.
+        long timeoutMs = RequestTimeouts.atLeast(data.timeoutMs()) * 9L / 10;
+        return relay.within(timeoutMs, ownerId, result)
+                .thenApply(bytes -> RelayedResponses.decode(data, bytes, version))
+                .exceptionally(error -> RelayedResponses.failure(data, error));
     }
 
     private static void requireSuccess(List<ProduceResponseData> responses) {

@@ -9,6 +9,7 @@ import io.freshet.protocol.KafkaRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -41,15 +42,20 @@ public record ProduceSplit(@Nullable ProduceRequestData local, Map<Integer, Prod
 
         Route route(KafkaRequest request, TopicPartition partition);
 
+        /** Whether an owner is known to hang. */
+        default boolean isUnresponsive(int ownerId) {
+            return false;
+        }
+
         int maxBatchBytes(String topic);
     }
 
     /**
      * Returns null if all parts are local.
      *
-     * @param mayRelay false to reject the parts that would be relayed
+     * @param mayRelay false for an owner whose parts are rejected instead of relayed
      */
-    static @Nullable ProduceSplit of(KafkaRequest request, Topics topics, Rights rights, boolean mayRelay) {
+    static @Nullable ProduceSplit of(KafkaRequest request, Topics topics, Rights rights, IntPredicate mayRelay) {
         ProduceRequestData whole = ((ProduceRequest) request.body()).data();
         Map<Integer, ProduceRequestData> byBroker = new TreeMap<>();
         Map<String, Boolean> isWritable = new HashMap<>();
@@ -71,7 +77,9 @@ public record ProduceSplit(@Nullable ProduceRequestData local, Map<Integer, Prod
                 isAllLocal = false;
                 if (route.kind() == Route.Kind.REDIRECT) {
                     records = notLeader(part, "Broker " + route.brokerId() + " serves " + partition + " to this zone");
-                } else if (!mayRelay) {
+                } else if (topics.isUnresponsive(route.brokerId())) {
+                    records = notLeader(part, "Broker " + route.brokerId() + " is not responding");
+                } else if (!mayRelay.test(route.brokerId())) {
                     records = notLeader(part, "An earlier request of this connection could not be relayed");
                 } else {
                     brokerId = route.brokerId();

@@ -96,6 +96,20 @@ public final class Relay {
         return result;
     }
 
+    /** A copy of a message's result that fails with INDETERMINATE after a timeout. The message keeps its place in the order. */
+    CompletableFuture<ByteBuffer> within(long timeoutMs, int ownerId, CompletableFuture<ByteBuffer> result) {
+        CompletableFuture<ByteBuffer> limited = result.copy();
+        Scheduler.Cancellable timeout = parts.scheduler()
+                .schedule(
+                        timeoutMs,
+                        () -> limited.completeExceptionally(new FreshetException(
+                                ErrorKind.INDETERMINATE,
+                                "Broker " + ownerId + " did not acknowledge the relayed records within " + timeoutMs
+                                        + " ms. They may still be appended; retry")));
+        result.whenComplete((bytes, error) -> timeout.cancel());
+        return limited;
+    }
+
     /** Whether the clients of an owner should pause, so that their messages are not rejected. */
     public boolean isCongested(int ownerId) {
         return heldFor(ownerId).get() > parts.maxBytes() / 2 || heldBytes.get() > 2 * parts.maxBytes();

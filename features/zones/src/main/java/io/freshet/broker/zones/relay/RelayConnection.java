@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class RelayConnection {
     private final Set<Integer> failedOwners = ConcurrentHashMap.newKeySet();
 
-    /** Whether a message has failed, so that the client needs a new connection. */
+    /** Whether a message has failed. */
     public boolean isBroken() {
         return !failedOwners.isEmpty();
     }

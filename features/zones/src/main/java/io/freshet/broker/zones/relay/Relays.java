@@ -134,6 +134,11 @@ public final class Relays implements ZonePart {
         }
 
         @Override
+        public boolean isUnresponsive(int ownerId) {
+            return context.calls().isUnresponsive(ownerId);
+        }
+
+        @Override
         public int maxBatchBytes(String topic) {
             return broker.topics().configs().apply(topic).maxMessageSize();
         }

@@ -6,10 +6,14 @@ import io.freshet.broker.api.DelegatingRequest;
 import io.freshet.broker.zones.context.ZoneContext;
 import io.freshet.broker.zones.context.ZonePart;
 import io.freshet.broker.zones.map.Routes;
+import io.freshet.broker.zones.map.ZoneMap;
 import io.freshet.protocol.KafkaRequest;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
@@ -17,27 +21,62 @@ import org.apache.kafka.common.requests.ShareFetchResponse;
 
 /** Presents proxies to clients as leaders and replicas. While routing is off, requests pass unchanged. Thread-safe. */
 public final class ZoneRouting implements ZonePart {
+    private static final String JAVA_CLIENT = "apache-kafka-java";
+
     private final ApiRouter router;
+    private final Supplier<ZoneMap> map;
     private final Routes routes;
-    private final ShareConsumers shareConsumers;
+    /** They are sent to owners even if they have a zone, because a share session exists only at the owner. */
+    private final AnnouncedClients shareConsumers;
+    /** Java consumers with only {@code client.rack}. They ignore a preferred read replica that Metadata does not list. */
+    private final AnnouncedClients rackConsumers;
 
     public ZoneRouting(ZoneContext context) {
         this.router = context.broker().endpoints().kafka();
         this.routes = context.routes();
-        this.shareConsumers = new ShareConsumers(context.broker());
+        this.shareConsumers = new AnnouncedClients(context.broker(), "zones/share-consumer");
+        this.rackConsumers = new AnnouncedClients(context.broker(), "zones/rack-consumer");
+        this.map = context.map();
         ZonedMetadata metadata = new ZonedMetadata(routes, context.map());
         ZonedHints hints = new ZonedHints(
                 context.broker().config().nodeId(), routes, context.broker().metadata()::image);
         beforeResponse(
                 ApiKeys.METADATA,
                 MetadataResponse.class,
-                (request, response) -> metadata.rewrite(response.data(), request.clientZone(), request.listenerName()));
+                (request, response) -> metadata.rewrite(
+                        response.data(),
+                        request.clientZone(),
+                        request.listenerName(),
+                        rackConsumers.contains(request)));
         beforeResponse(
                 ApiKeys.PRODUCE, ProduceResponse.class, (request, response) -> hints.rewrite(request, response.data()));
-        beforeResponse(
-                ApiKeys.FETCH, FetchResponse.class, (request, response) -> hints.rewrite(request, response.data()));
-        beforeResponse(ApiKeys.SHARE_FETCH, ShareFetchResponse.class, shareConsumers::onFetch);
+        beforeResponse(ApiKeys.FETCH, FetchResponse.class, (request, response) -> {
+            hints.rewrite(request, response.data());
+            onFetch(request, response);
+        });
+        beforeResponse(ApiKeys.SHARE_FETCH, ShareFetchResponse.class, this::onShareFetch);
         new LeaderRequests(context).register(router);
+    }
+
+    private void onFetch(KafkaRequest request, FetchResponse response) {
+        if (request.clientZone().isEmpty()
+                && !map.get()
+                        .zoneNamed(((FetchRequest) request.body()).rackId())
+                        .isEmpty()
+                && request.context().clientInformation.softwareName().equals(JAVA_CLIENT)) {
+            boolean isRedirected = response.data().responses().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .anyMatch(FetchResponse::isPreferredReplica);
+            rackConsumers.onFetch(Routes.clientKey(request) & AnnouncedClients.ANY_ADDRESS, isRedirected);
+        }
+    }
+
+    private void onShareFetch(KafkaRequest request, ShareFetchResponse response) {
+        boolean isMisdirected = response.errorCounts().containsKey(Errors.NOT_LEADER_OR_FOLLOWER);
+        // The client may have a zone on its metadata connection only.
+        if (isMisdirected || !request.clientZone().isEmpty()) {
+            shareConsumers.onFetch(Routes.clientKey(request), isMisdirected);
+        }
     }
 
     private <R> void beforeResponse(ApiKeys api, Class<R> type, BiConsumer<KafkaRequest, R> action) {

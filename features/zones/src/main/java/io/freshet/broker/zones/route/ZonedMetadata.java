@@ -16,9 +16,13 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/** Lists an owner's proxies as replicas in a Metadata response, and the one in the client's zone as the leader. */
+/** Lists the proxy in the client's zone as the leader in a Metadata response. Tools count the replicas, so their number is kept. */
 record ZonedMetadata(Routes routes, Supplier<ZoneMap> map) {
-    void rewrite(MetadataResponseData response, String zone, String listener) {
+    /** @param isRackConsumer whether a client without a zone needs all proxies as replicas, even beyond the replication factor */
+    void rewrite(MetadataResponseData response, String zone, String listener, boolean isRackConsumer) {
+        if (zone.isEmpty() && !isRackConsumer) {
+            return;
+        }
         Map<Integer, List<Integer>> servingByOwner = new HashMap<>();
         for (MetadataResponseTopic topic : response.topics()) {
             for (MetadataResponsePartition partition : topic.partitions()) {
@@ -29,7 +33,8 @@ record ZonedMetadata(Routes routes, Supplier<ZoneMap> map) {
                     rewrite(
                             partition,
                             servingByOwner.computeIfAbsent(
-                                    partition.leaderId(), owner -> serving(owner, zone, listener, response)));
+                                    partition.leaderId(), owner -> serving(owner, zone, listener, response)),
+                            zone.isEmpty());
                 }
             }
         }
@@ -48,19 +53,24 @@ record ZonedMetadata(Routes routes, Supplier<ZoneMap> map) {
         }
     }
 
-    /** The owner and its proxies, as far as the response has their addresses, beginning with the one for the client. */
+    /** The client's proxy and the owner, or without a zone the owner and all proxies, as far as the response has their addresses. */
     private List<Integer> serving(int owner, String zone, String listener, MetadataResponseData response) {
         Set<Integer> brokers = new LinkedHashSet<>();
         brokers.add(routes.brokerFor(owner, zone, listener));
         brokers.add(owner);
-        map.get().zones().forEach(other -> brokers.add(routes.brokerFor(owner, other, listener)));
+        if (zone.isEmpty()) {
+            map.get().zones().forEach(other -> brokers.add(routes.brokerFor(owner, other, listener)));
+        }
         brokers.removeIf(id -> response.brokers().find(id) == null);
         return brokers.isEmpty() ? List.of(owner) : List.copyOf(brokers);
     }
 
     /** Stored followers fill the remaining places, because applications compare the count with their replication factor. */
-    private static void rewrite(MetadataResponsePartition partition, List<Integer> serving) {
-        Set<Integer> replicas = new LinkedHashSet<>(serving);
+    private static void rewrite(MetadataResponsePartition partition, List<Integer> serving, boolean listsAll) {
+        int count = listsAll
+                ? serving.size()
+                : Math.min(serving.size(), partition.replicaNodes().size());
+        Set<Integer> replicas = new LinkedHashSet<>(serving.subList(0, count));
         for (List<Integer> stored : List.of(partition.isrNodes(), partition.replicaNodes())) {
             for (int id : stored) {
                 if (replicas.size() < partition.replicaNodes().size()) {

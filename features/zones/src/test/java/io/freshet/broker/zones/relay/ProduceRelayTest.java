@@ -268,7 +268,36 @@ class ProduceRelayTest implements ProduceSplit.Topics, Rights {
         assertThat(good.effect()).isCompleted();
 
         routes.put(2, routes.get(0));
+        zone = "";
         assertThat(send(0, Map.of(2, PartitionFixture.plain(1))).effect()).isCompletedExceptionally();
+    }
+
+    @Test
+    void aFailedOwnerDoesNotAffectOthersOnAConnectionWithoutIdempotence() {
+        routes.put(2, new Route(Route.Kind.PROXY, 7));
+        for (int i = 0; i < 3; i++) {
+            FakeRequest request = send(1, Map.of(0, PartitionFixture.plain(1), 2, PartitionFixture.plain(1)));
+            appendAtOwner(1);
+            assertThat(results(request)).containsExactly("0 NONE " + i, "2 NOT_LEADER_OR_FOLLOWER -1");
+        }
+    }
+
+    @Test
+    void aFailureWithAcksZeroKeepsTheConnectionOfAClientWithAZone() {
+        routes.put(2, new Route(Route.Kind.PROXY, 7));
+        assertThat(send(0, Map.of(2, PartitionFixture.plain(1))).effect()).isCompleted();
+        routes.remove(2); // its owner is fenced
+        assertThat(send(0, Map.of(2, PartitionFixture.plain(1))).effect()).isCompleted();
+    }
+
+    @Test
+    void respondsBeforeTheClientTimesOutIfAnOwnerDoesNotAppend() {
+        FakeRequest request = send(1, Map.of(0, PartitionFixture.plain(1), 1, PartitionFixture.plain(1)));
+        relaysLog.durable(1);
+        world.advance(28_000);
+        assertThat(results(request)).containsExactly("0 REQUEST_TIMED_OUT -1", "1 NONE 0");
+        appendAtOwner(1);
+        world.advance(1_000);
     }
 
     private void appendAtOwner(int batches) {

@@ -24,12 +24,20 @@ import org.junit.jupiter.api.Test;
 /** Which brokers the responses present to a client. */
 class ZonedResponsesTest {
     private final ZonedCluster cluster = new ZonedCluster();
+    private boolean isRackConsumer;
 
     @Test
-    void listsProxiesAsReplicasAndTheClientsProxyAsLeader() {
-        assertThat(metadata(led(1, 1), "b", 1, 2, 3)).isEqualTo(led(2, 2, 1, 3));
+    void listsTheClientsProxyAsLeaderAndKeepsTheReplicationFactor() {
+        assertThat(metadata(led(1, 1), "b", 1, 2, 3)).isEqualTo(led(2, 2));
+        assertThat(metadata(led(1, 1, 3), "b", 1, 2, 3)).isEqualTo(led(2, 2, 1));
+        assertThat(metadata(led(1, 1), "", 1, 2, 3)).isEqualTo(led(1, 1));
+        assertThat(metadata(led(1, 1, 7, 8, 9), "b", 1, 2, 3, 7, 8, 9)).isEqualTo(led(2, 2, 1, 7, 8));
+    }
+
+    @Test
+    void listsAllProxiesForAConsumerWithOnlyARack() {
+        isRackConsumer = true;
         assertThat(metadata(led(1, 1), "", 1, 2, 3)).isEqualTo(led(1, 1, 2, 3));
-        assertThat(metadata(led(1, 1, 7, 8, 9), "a", 1, 2, 3, 7, 8, 9)).isEqualTo(led(1, 1, 2, 3, 7));
     }
 
     @Test
@@ -45,7 +53,7 @@ class ZonedResponsesTest {
     void needsALiveOwnerButNotItsListener() {
         cluster.apply(broker(1, "a", "OTHER"));
         assertThat(metadata(led(-1, 1).setErrorCode(Errors.LISTENER_NOT_FOUND.code()), "b", 2, 3))
-                .isEqualTo(led(2, 2, 3));
+                .isEqualTo(led(2, 2));
         cluster.apply(broker(1, "a", LISTENER).setFenced(true));
         MetadataResponsePartition dead = led(-1, 1).setErrorCode(Errors.LEADER_NOT_AVAILABLE.code());
         assertThat(metadata(dead.duplicate(), "b", 2, 3)).isEqualTo(dead);
@@ -86,8 +94,8 @@ class ZonedResponsesTest {
     @Test
     void announcesAShareConsumerWhileItIsActiveAndWithoutItsAddressIfThatFails() {
         List<Long> announced = new ArrayList<>();
-        ShareConsumers proxy = new ShareConsumers(cluster, announced::add);
-        ShareConsumers other = new ShareConsumers(cluster, announced::add);
+        AnnouncedClients proxy = new AnnouncedClients(cluster, announced::add);
+        AnnouncedClients other = new AnnouncedClients(cluster, announced::add);
         long client = 0x1_0000_0007L;
         long sameIdElsewhere = 0x2_0000_0007L;
         proxy.onFetch(client, true);
@@ -129,7 +137,7 @@ class ZonedResponsesTest {
                 .add(new MetadataResponseData.MetadataResponseTopic()
                         .setName("t")
                         .setPartitions(List.of(partition)));
-        new ZonedMetadata(cluster.routes(3), cluster.maps).rewrite(response, zone, LISTENER);
+        new ZonedMetadata(cluster.routes(3), cluster.maps).rewrite(response, zone, LISTENER, isRackConsumer);
         return partition;
     }
 }

@@ -14,17 +14,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ShareFetchResponse;
 
 /**
- * The clients that have a zone but must be sent to owners, because a share session exists only at the owner. The broker that receives
- * a ShareFetch announces its client to all brokers, since any of them may serve its next Metadata request. Thread-safe.
+ * Clients whose fetches show that they need a different Metadata response. The broker that receives such a fetch announces its client to
+ * all brokers, since any of them may serve its next Metadata request. Thread-safe.
  */
-final class ShareConsumers {
+final class AnnouncedClients {
     static final int MAX_ENTRIES = 50_000;
 
-    private static final String SUBJECT = "zones/share-consumer";
     private static final String CLIENT = "client";
     private static final long EXPIRY_NANOS = MINUTES.toNanos(10);
     private static final long RETRY_NANOS = SECONDS.toNanos(1);
@@ -35,7 +32,7 @@ final class ShareConsumers {
     private static final long IN_A_ROW_NANOS = SECONDS.toNanos(5);
 
     /** Keeps the part of a {@link Routes#clientKey} that stands for the client ID. */
-    private static final long ANY_ADDRESS = 0xFFFF_FFFFL;
+    static final long ANY_ADDRESS = 0xFFFF_FFFFL;
 
     private final Clock clock;
     private final LongConsumer announcer;
@@ -43,27 +40,27 @@ final class ShareConsumers {
 
     private record Announced(long atNanos, int futileCount) {}
 
-    ShareConsumers(Clock clock, LongConsumer announcer) {
+    AnnouncedClients(Clock clock, LongConsumer announcer) {
         this.clock = clock;
         this.announcer = announcer;
     }
 
-    ShareConsumers(FeatureContext broker) {
-        this(broker.services().clock(), key -> announce(broker.cluster().peers(), key));
-        broker.endpoints().questions().add(SUBJECT, question -> {
+    AnnouncedClients(FeatureContext broker, String subject) {
+        this(broker.services().clock(), key -> announce(broker.cluster().peers(), subject, key));
+        broker.endpoints().questions().add(subject, question -> {
             onAnnounced(Long.parseLong(question.parameters().getOrDefault(CLIENT, "")));
             return CompletableFuture.completedFuture(true);
         });
     }
 
-    /** A broker that misses it sends the client to a proxy, which announces the client again. */
+    /** A broker that misses it misdirects the client, which is then announced again. */
     @SuppressWarnings("FutureReturnValueIgnored")
-    private static void announce(Peers peers, long key) {
-        peers.askAll(new Question(SUBJECT, Map.of(CLIENT, Long.toString(key))), Boolean.class);
+    private static void announce(Peers peers, String subject, long key) {
+        peers.askAll(new Question(subject, Map.of(CLIENT, Long.toString(key))), Boolean.class);
     }
 
     boolean contains(KafkaRequest request) {
-        return !clients.isEmpty() && !request.clientZone().isEmpty() && contains(Routes.clientKey(request));
+        return !clients.isEmpty() && contains(Routes.clientKey(request));
     }
 
     boolean contains(long key) {
@@ -73,14 +70,6 @@ final class ShareConsumers {
     private boolean isAnnounced(long key) {
         Announced known = clients.get(key);
         return known != null && clock.nanoTime() - known.atNanos < EXPIRY_NANOS;
-    }
-
-    void onFetch(KafkaRequest request, ShareFetchResponse response) {
-        boolean isMisdirected = response.errorCounts().containsKey(Errors.NOT_LEADER_OR_FOLLOWER);
-        // The client may have a zone on its metadata connection only.
-        if (isMisdirected || !request.clientZone().isEmpty()) {
-            onFetch(Routes.clientKey(request), isMisdirected);
-        }
     }
 
     void onFetch(long key, boolean isMisdirected) {

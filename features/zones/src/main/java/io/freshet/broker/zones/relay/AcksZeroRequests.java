@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.zones.relay;
+
+import io.freshet.broker.api.DelegatingRequest;
+import io.freshet.common.FreshetException;
+import io.freshet.protocol.KafkaRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Kafka closes the connection when a request with {@code acks=0} fails, so that the producer looks for the new leader. A relay finds that
+ * leader itself, and closing its connection would lose the records in flight to all other leaders. Thread-safe.
+ */
+final class AcksZeroRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(AcksZeroRequests.class);
+    private static final long WARNING_PERIOD_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private boolean hasWarned;
+    private long warnedNs;
+
+    /** For {@code acks=0} and a client with a zone, a request whose failure is only logged. Other requests are returned unchanged. */
+    KafkaRequest keepingConnection(KafkaRequest request) {
+        if (request.clientZone().isEmpty() || ((ProduceRequest) request.body()).acks() != 0) {
+            return request;
+        }
+        return new DelegatingRequest(request) {
+            @Override
+            public void respondNothing(CompletableFuture<?> effect) {
+                request.respondNothing(effect.exceptionally(error -> {
+                    warn(request, FreshetException.unwrap(error).toString());
+                    return null;
+                }));
+            }
+
+            @Override
+            public void disconnect(String reason) {
+                warn(request, reason);
+                request.respondNothing(CompletableFuture.completedFuture(null));
+            }
+        };
+    }
+
+    private void warn(KafkaRequest request, String reason) {
+        if (isWarningDue(request.receivedNanos())) {
+            LOG.warn("Records with acks=0 from {} may be lost: {}", request.connectionId(), reason);
+        }
+    }
+
+    private synchronized boolean isWarningDue(long nowNs) {
+        if (hasWarned && nowNs - warnedNs < WARNING_PERIOD_NS) {
+            return false;
+        }
+        hasWarned = true;
+        warnedNs = nowNs;
+        return true;
+    }
+}
