@@ -25,6 +25,9 @@ count 1 'volumeClaimTemplates:'
 has 'wal.lanes=s3\n'
 count 0 'wal.express.uris\|wal.s3.uri'
 
+# During an upgrade, brokers of 0.3.0 read this configuration. They fail to start if it has a newer key with a Freshet prefix.
+count 0 'http.allowed.hosts'
+
 express=("${least[@]}" --set 'wal.express.uris={s3://a,s3://b,s3://c?region=r}')
 render "${express[@]}" --set wal.lane=express --set wal.s3.uri=s3://wal
 has 'wal.express.uris=s3://a,s3://b,s3://c?region=r\nwal.lane=express\nwal.lanes=s3,express\nwal.s3.uri=s3://wal\n'

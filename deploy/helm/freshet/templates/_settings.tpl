@@ -101,8 +101,6 @@ ${secret:/etc/freshet/sasl:sasl.jaas.config}
 {{- $_ := set $settings $key $text -}}
 {{- end -}}
 {{- end -}}
-{{- $hosts := list $name (printf "%s.%s" $name $root.Release.Namespace) (printf "%s.%s.svc" $name $root.Release.Namespace) (include "freshet.host" $root) -}}
-{{- $_ = set $settings "http.allowed.hosts" (append $hosts (get $settings "http.allowed.hosts") | compact | join ",") -}}
 {{- include "freshet.properties" $fixed -}}
 {{- include "freshet.properties" $settings -}}
 {{- end -}}
