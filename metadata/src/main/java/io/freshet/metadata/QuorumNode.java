@@ -318,6 +318,11 @@ public final class QuorumNode implements MetadataNode {
                 : Optional.empty();
     }
 
+    /** Grows while this node downloads a snapshot, loads one, or applies the log. From any thread. */
+    public long progress() {
+        return log.snapshotChunksFetched() + state.batchesRead();
+    }
+
     /** What Kafka's Raft client measures, by Kafka's names; most values are numbers. */
     public Map<String, Object> raftMeasurements() {
         return log.measurements();

@@ -109,6 +109,23 @@ class ObserverTest {
     }
 
     @Test
+    void aSnapshotCountsAsProgressWhileItIsFetchedAndLoaded() throws Exception {
+        change(40);
+        truncateVotersLog();
+
+        try (TestNode observer = observer()) {
+            int chunks = network.sent(ApiKeys.FETCH_SNAPSHOT);
+            long loaded = observer.node.progress();
+            assertThat(chunks).isPositive();
+            assertThat(loaded).isGreaterThan(chunks);
+
+            change(10);
+            requireSame(observer);
+            assertThat(observer.node.progress()).isGreaterThan(loaded);
+        }
+    }
+
+    @Test
     void goesOnAfterARestartFromItsOwnLog() {
         change(30);
         observer().close();

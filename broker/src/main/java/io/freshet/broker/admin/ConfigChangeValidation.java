@@ -119,6 +119,7 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
         Map<String, String> given = withoutNulls(newConfigs, "topic");
         TopicLanes.check(given, lanes);
         validateRegistry(given, existingConfigs);
+        TableKeys.checkUpsertAlias(given, existingConfigs);
         TopicTables.check(resource.name(), given);
         LogConfig.validate(
                 TableKeys.removedFrom(TopicLanes.removedFrom(existingConfigs)),

@@ -283,6 +283,22 @@ public final class TableKeys {
         });
     }
 
+    /**
+     * Throws InvalidConfigurationException for a new value of the alias {@code upsert.enable} that would mean append although it is not
+     * {@code false}. A stored value is accepted, because its table has been written in append mode.
+     */
+    public static void checkUpsertAlias(Map<String, String> configs, Map<String, String> existingConfigs) {
+        String name = FORMER_PREFIX + "upsert.enable";
+        String value = configs.get(name);
+        if (value != null
+                && !value.equals("true")
+                && !value.strip().equalsIgnoreCase("false")
+                && !value.equals(existingConfigs.get(name))) {
+            throw new InvalidConfigurationException(
+                    name + " must be true or false, in lower case, not '" + value + "'");
+        }
+    }
+
     private static Optional<String> nearest(String name) {
         // No key is nearly this long, and the edit distance of a long name is expensive.
         if (name.length() > 100) {

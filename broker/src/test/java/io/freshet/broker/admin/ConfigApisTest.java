@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.api.Rights;
+import io.freshet.broker.config.TableKeys;
 import io.freshet.broker.fake.ControlFixture;
 import io.freshet.broker.fake.MemoryPartitionLogs;
 import io.freshet.metadata.FreshetVersion;
@@ -230,6 +231,21 @@ class ConfigApisTest {
         assertThatThrownBy(() -> validation.validateLevel(TOPIC, range, FreshetVersion.TABLES))
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining("freshet.version=4");
+    }
+
+    @Test
+    void anInvalidUpsertAliasIsRejectedUnlessItIsAlreadyStored() {
+        ConfigChangeValidation validation = ConfigChangeValidation.of(broker.configs.values());
+        String alias = "automq.table.topic.upsert.enable";
+
+        for (String value : List.of("True", "ture", "")) {
+            assertThatThrownBy(() -> validation.validate(TOPIC, Map.of(alias, value), Map.of(alias, "true")))
+                    .isInstanceOf(InvalidConfigurationException.class)
+                    .hasMessageContaining(alias + " must be true or false");
+            TableKeys.checkUpsertAlias(Map.of(alias, value, "segment.ms", "9"), Map.of(alias, value));
+        }
+        TableKeys.checkUpsertAlias(Map.of(alias, "true"), Map.of());
+        TableKeys.checkUpsertAlias(Map.of(alias, "false"), Map.of());
     }
 
     @Test

@@ -2,6 +2,7 @@
 package io.freshet.cli.client;
 
 import io.freshet.broker.config.ConfigVariables;
+import io.freshet.common.EditDistance;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.SavedText;
@@ -10,10 +11,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.security.JaasContext;
@@ -22,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A Kafka client properties file, interpreted as Kafka's tools interpret it. All failures are INVALID and contain no secret. Immutable. */
 public final class ClientFile {
+    /** A command may read its file several times. */
+    private static final Set<String> WARNED_FILES = ConcurrentHashMap.newKeySet();
+
     private final String name;
     private final Map<String, String> settings;
     private final Map<String, Object> values;
@@ -41,9 +49,31 @@ public final class ClientFile {
         this.loginModules = usesSasl() ? loadLoginModules() : List.of();
     }
 
-    /** Reads and validates {@code file}. Without a file, there are no settings. */
+    /** Reads and validates {@code file}. Without a file, there are no settings. Warns once about unknown keys, on standard error. */
     public static ClientFile read(@Nullable Path file) {
-        return read(file, UnaryOperator.identity());
+        ClientFile client = read(file, UnaryOperator.identity());
+        List<String> unknown = client.unknownKeys();
+        if (!unknown.isEmpty() && WARNED_FILES.add(client.name)) {
+            System.err.println(
+                    "Warning: ignoring unknown settings in " + client.name + ": " + String.join(", ", unknown));
+        }
+        return client;
+    }
+
+    /** A stray line, such as the second half of a JAAS configuration, can be a password, so only what resembles a key is returned. */
+    private List<String> unknownKeys() {
+        return settings.keySet().stream()
+                .filter(key -> !key.startsWith("config.providers")
+                        && !AdminClientConfig.configNames().contains(key)
+                        && !ProducerConfig.configNames().contains(key)
+                        && !ConsumerConfig.configNames().contains(key))
+                .filter(key -> key.matches("[a-z]+(\\.[a-z]+)+") || resemblesSecurityProtocol(key))
+                .sorted()
+                .toList();
+    }
+
+    private static boolean resemblesSecurityProtocol(String key) {
+        return EditDistance.between(key.toLowerCase(Locale.ROOT), CommonClientConfigs.SECURITY_PROTOCOL_CONFIG) <= 3;
     }
 
     /** @param normalize changes the entries before they are validated */

@@ -21,9 +21,7 @@ import java.util.stream.Collectors;
 
 /** {@code freshet up --brokers N}: starts all nodes, says when one ends or comes back, and stops them at its own end. */
 public final class FleetRun {
-    /** A start can take minutes on an overloaded machine. A node that fails exits, which is noticed at once. */
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
-
+    private static final Duration REPORT_PERIOD = Duration.ofMinutes(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final long LOOK_MS = 300;
     private static final List<String> NODE_HEAP = List.of("-Xms128m", "-Xmx512m", "-XX:MaxDirectMemorySize=768m");
@@ -69,22 +67,36 @@ public final class FleetRun {
                 process.start();
             }
         }
-        for (NodeProcess process : processes) {
-            awaitReady(process);
-        }
+        awaitReady(processes, REPORT_PERIOD, out);
         printWelcome();
         watch();
         return 0;
     }
 
-    private void awaitReady(NodeProcess process) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
-        while (!process.isReady()) {
-            if (process.find().isEmpty() || System.nanoTime() - deadlineNanos > 0) {
-                throw new FreshetException(
-                        ErrorKind.UNAVAILABLE,
-                        "Node " + process.node().id() + " did not start; see "
-                                + process.node().logFile() + ", which ends with:" + process.lastWords());
+    /** Has no timeout, because recovery can take any time. A node that fails exits, and the others may be waiting for it. */
+    static void awaitReady(List<NodeProcess> processes, Duration reportPeriod, PrintWriter out)
+            throws InterruptedException {
+        List<NodeProcess> starting = new ArrayList<>(processes);
+        long reportedNanos = System.nanoTime();
+        while (true) {
+            starting.removeIf(NodeProcess::isReady);
+            if (starting.isEmpty()) {
+                return;
+            }
+            boolean isReportDue = System.nanoTime() - reportedNanos >= reportPeriod.toNanos();
+            for (NodeProcess process : starting) {
+                FleetNode node = process.node();
+                if (process.find().isEmpty()) {
+                    throw new FreshetException(
+                            ErrorKind.UNAVAILABLE,
+                            "Node " + node.id() + " did not start; see " + node.logFile() + ", which ends with:"
+                                    + process.lastWords());
+                }
+                if (isReportDue) {
+                    out.println("Node " + node.id() + " is still starting; see " + node.logFile());
+                    out.flush();
+                    reportedNanos = System.nanoTime();
+                }
             }
             Thread.sleep(LOOK_MS);
         }

@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.freshet.cli.http.HttpLogin;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,6 +66,25 @@ class ClientFileTest {
                         "config.providers=file",
                         "config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider")))
                 .isEqualTo(basic("app:provided"));
+    }
+
+    @Test
+    void unknownKeysAreReportedOnceWithoutStrayPasswords() throws IOException {
+        Path misspelled = file("security.protocl=SSL", "SECURITY_PROTOCOL=SSL", "hunter2", "acks=all", "group.id=g");
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream original = System.err;
+        System.setErr(new PrintStream(printed, true, UTF_8));
+        try {
+            ClientFile.read(file(SASL, jaas("app", "s")));
+            ClientFile.read(misspelled);
+            ClientFile.read(misspelled);
+        } finally {
+            System.setErr(original);
+        }
+
+        assertThat(printed.toString(UTF_8).lines().filter(line -> line.startsWith("Warning")))
+                .containsExactly("Warning: ignoring unknown settings in " + misspelled
+                        + ": SECURITY_PROTOCOL, security.protocl");
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchSnapshotResponseData;
@@ -26,6 +27,7 @@ final class HearingChannel implements NetworkChannel {
     private final NetworkChannel owned;
     private final Clock clock;
     private final Map<Integer, Node> places = new ConcurrentHashMap<>();
+    private final AtomicLong snapshotChunks = new AtomicLong();
     private volatile OptionalLong leaderHeardAtNs = OptionalLong.empty();
 
     private volatile long leaderHighWatermark = Long.MAX_VALUE;
@@ -43,6 +45,11 @@ final class HearingChannel implements NetworkChannel {
     /** The high watermark in a leader's last response; {@link Long#MAX_VALUE} if it is unknown, or a snapshot is being fetched. */
     long leaderHighWatermark() {
         return leaderHighWatermark;
+    }
+
+    /** The number of successful FetchSnapshot responses. */
+    long snapshotChunksFetched() {
+        return snapshotChunks.get();
     }
 
     /** Where Raft has last sent something for this node; empty if it never did, or did not know yet whose address that is. */
@@ -65,6 +72,9 @@ final class HearingChannel implements NetworkChannel {
             if (error == null && isLeaders(answer.data())) {
                 leaderHighWatermark = highWatermark(answer.data());
                 leaderHeardAtNs = OptionalLong.of(clock.nanoTime());
+                if (answer.data() instanceof FetchSnapshotResponseData) {
+                    snapshotChunks.incrementAndGet();
+                }
             }
         });
     }

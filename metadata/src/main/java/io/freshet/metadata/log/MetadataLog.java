@@ -73,6 +73,11 @@ public interface MetadataLog extends LogHistory, AutoCloseable {
         return Long.MAX_VALUE;
     }
 
+    /** The number of snapshot chunks that this node has received from leaders. */
+    default long snapshotChunksFetched() {
+        return 0;
+    }
+
     /** Whether another node votes, as far as this one knows, which could lead in its place. */
     default boolean hasOtherVoters() {
         return true;

@@ -198,6 +198,11 @@ public final class RaftMetadataLog implements MetadataLog {
         return channel.leaderHighWatermark();
     }
 
+    @Override
+    public long snapshotChunksFetched() {
+        return channel.snapshotChunksFetched();
+    }
+
     /** The client tells the number of voters by a metric only. */
     @Override
     public boolean hasOtherVoters() {

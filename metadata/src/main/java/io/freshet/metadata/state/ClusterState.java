@@ -54,6 +54,8 @@ public final class ClusterState {
     /** Incremented before and after a snapshot replaces the tables, so it is odd while they are incomplete. */
     private final AtomicLong replacements = new AtomicLong();
 
+    private final AtomicLong batchesRead = new AtomicLong();
+
     /** A state whose tables are known to belong to the log that it will be given. */
     public ClusterState(ManifestStore store) {
         this(store, LogHistory.UNQUESTIONED);
@@ -97,6 +99,11 @@ public final class ClusterState {
     /** The last log offset in the image; −1 if none. */
     public long appliedOffset() {
         return image.provenance().lastContainedOffset();
+    }
+
+    /** The number of batches read from the log and from snapshots. Unlike the applied offset, it grows during a long load. Any thread. */
+    public long batchesRead() {
+        return batchesRead.get();
     }
 
     /** Differs from what it was when brokers, WALs or wishes for moves have changed since. */
@@ -152,6 +159,7 @@ public final class ClusterState {
         while (batches.hasNext()) {
             Batch<ApiMessageAndVersion> batch = batches.next();
             applyBatch(batch, delta);
+            batchesRead.incrementAndGet();
             provenance = new MetadataProvenance(batch.lastOffset(), batch.epoch(), batch.appendTimestamp(), true);
         }
         image = delta.apply(provenance);
@@ -220,6 +228,7 @@ public final class ClusterState {
         boolean goesOn = true;
         while (goesOn && batches.hasNext()) {
             boolean hasRows = load(batches.next(), delta, loaded, isInTables);
+            batchesRead.incrementAndGet();
             if (hasRows && mayEndEarly) {
                 goesOn = !history.endsWithRows(end);
                 mayEndEarly = false;

@@ -15,12 +15,14 @@ import io.freshet.metadata.record.OmittedRecord;
 import io.freshet.metadata.record.OpenWalRecord;
 import io.freshet.metadata.record.OwnRecord;
 import io.freshet.metadata.record.PlaceWalRecord;
+import io.freshet.metadata.record.RecipientRecord;
 import io.freshet.metadata.record.RegistryRecord;
 import io.freshet.metadata.record.RemoveStreamRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord;
 import io.freshet.metadata.record.RetireWalRecord;
 import io.freshet.metadata.record.RowsRecord;
 import io.freshet.metadata.record.SealWalRecord;
+import io.freshet.metadata.record.StreamEndsRecord;
 import io.freshet.metadata.record.StreamRecord;
 import io.freshet.metadata.record.TrimStreamRecord;
 import io.freshet.metadata.record.TrimWalRecord;
@@ -210,6 +212,11 @@ public final class ManifestView {
         } else if (change instanceof RowsRecord) {
             throw new FreshetException(
                     ErrorKind.CORRUPT, "Found table rows in the metadata log; they are allowed only in snapshots");
+        } else if (!(change instanceof RecipientRecord || change instanceof StreamEndsRecord)) {
+            // Those two concern only broker-only nodes. Skipping any other record would lose its change.
+            throw new FreshetException(
+                    ErrorKind.INTERNAL,
+                    "No metadata table handles " + change.getClass().getSimpleName());
         }
     }
 

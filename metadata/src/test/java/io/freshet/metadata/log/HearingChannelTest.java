@@ -48,6 +48,7 @@ class HearingChannelTest {
             network.answer = fetched(Errors.NONE, 3);
             send(channel, new Node(-2, "first", 9000));
             assertThat(channel.leaderHeardAtNs()).hasValue(7);
+            assertThat(channel.snapshotChunksFetched()).isZero();
             nowNs.set(8);
             network.answer = new FetchSnapshotResponseData()
                     .setTopics(List.of(new FetchSnapshotResponseData.TopicSnapshot()
@@ -56,6 +57,7 @@ class HearingChannelTest {
                                             new FetchSnapshotResponseData.LeaderIdAndEpoch().setLeaderId(3))))));
             send(channel, new Node(3, "leader", 9003));
             assertThat(channel.leaderHeardAtNs()).hasValue(8);
+            assertThat(channel.snapshotChunksFetched()).isOne();
         }
     }
 

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.console;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import io.freshet.broker.api.Audit;
 import io.freshet.broker.http.Viewer;
-import io.freshet.broker.peers.Question;
 import io.freshet.broker.quota.UserQuotas;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.Caller;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -47,6 +49,7 @@ public final class RecordSender implements AutoCloseable {
     private static final int TIMEOUT_MS = 15_000;
     private static final int MAX_WAITING = 16;
     private static final int SCHEMA_PREFIX_BYTES = 5;
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Supplier<Map<String, Object>> clients;
     private final MetadataNode metadata;
@@ -160,13 +163,17 @@ public final class RecordSender implements AutoCloseable {
         Audit.changed(Objects.requireNonNull(viewer.caller()), "requested the automatic creation of topic " + topic);
     }
 
-    private static Given parse(byte[] json) {
+    /** An unknown field is rejected, because a misspelled {@code value} would otherwise write a tombstone. */
+    static Given parse(byte[] json) {
         String expected =
                 "The body must be a JSON object such as {\"key\": {\"text\": \"k\"}, \"value\": {\"base64\": \"AAEC\"}}";
         Given given;
         try {
-            given = Question.decode(ByteBuffer.wrap(json), Given.class);
-        } catch (FreshetException e) {
+            given = JSON.readValue(json, Given.class);
+        } catch (UnrecognizedPropertyException e) {
+            throw new FreshetException(
+                    ErrorKind.INVALID, "Unknown field '" + e.getPropertyName() + "'. " + expected, e);
+        } catch (IOException e) {
             throw new FreshetException(ErrorKind.INVALID, expected, e);
         }
         if (given == null) {

@@ -3,12 +3,14 @@ package io.freshet.broker.server;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
-import io.freshet.metadata.MetadataNode;
+import io.freshet.metadata.QuorumNode;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -19,7 +21,7 @@ final class Liveness {
     /** Scheduled tasks never block. */
     static final Duration SCHEDULER_LIMIT = Duration.ofMinutes(1);
 
-    /** Long enough to open a large metadata directory, or to load a large snapshot. */
+    /** Without progress. Opening a large metadata directory or loading a large snapshot may take any time. */
     static final Duration METADATA_LIMIT = Duration.ofMinutes(10);
 
     private final Clock clock;
@@ -45,26 +47,30 @@ final class Liveness {
     /** An {@link Error} ends a periodic task permanently. */
     void watchScheduler(String name, Threads.SchedulerThread scheduler) {
         add(() -> scheduler.firstError().map(error -> "a scheduled task ended with " + error));
-        watchThread(name, SCHEDULER_LIMIT, () -> {
+        watchThread(name, SCHEDULER_LIMIT, () -> 0, () -> {
             CompletableFuture<Void> ran = new CompletableFuture<>();
             scheduler.schedule(0, () -> ran.complete(null));
             return ran;
         });
     }
 
-    void watchMetadata(MetadataNode node) {
-        watchThread("the metadata thread", METADATA_LIMIT, () -> node.awaitOffset(-1));
+    void watchMetadata(QuorumNode node) {
+        watchThread("the metadata thread", METADATA_LIMIT, node::progress, () -> node.awaitOffset(-1));
     }
 
-    /** @param ping submits an empty task to the thread, and completes when it has run */
-    void watchThread(String name, Duration limit, Supplier<CompletableFuture<Void>> ping) {
-        add(new Ping(name, limit, ping)::check);
+    /**
+     * @param progress changes while the thread advances in a long task
+     * @param ping submits an empty task to the thread, and completes when it has run
+     */
+    void watchThread(String name, Duration limit, LongSupplier progress, Supplier<CompletableFuture<Void>> ping) {
+        add(new Ping(new Stall(name + " has not responded", limit, progress), ping)::check);
     }
 
-    /** Runs a startup step that needs only this machine. The node is not live while the step exceeds {@code limit}. */
-    <T> T within(String step, Duration limit, Supplier<T> work) {
-        long beganNs = clock.nanoTime();
-        Supplier<Optional<String>> check = () -> overdue(beganNs, limit, step + " has not finished");
+    /**
+     * Runs a startup step that needs only this machine. The node is not live while {@code progress} has not changed for {@code limit}.
+     */
+    <T> T whileProgressing(String step, Duration limit, LongSupplier progress, Supplier<T> work) {
+        Supplier<Optional<String>> check = new Stall(step + " has made no progress", limit, progress)::check;
         checks.add(check);
         try {
             return work.get();
@@ -73,31 +79,56 @@ final class Liveness {
         }
     }
 
-    private Optional<String> overdue(long sinceNs, Duration limit, String what) {
-        return clock.nanoTime() - sinceNs > limit.toNanos()
-                ? Optional.of(what + " within " + limit.toSeconds() + " s")
-                : Optional.empty();
+    /** The CPU time of the calling thread, as the progress of library code that reports none. A blocked thread uses no CPU time. */
+    static LongSupplier cpuTimeOfThisThread() {
+        long threadId = Thread.currentThread().getId();
+        return () -> ManagementFactory.getThreadMXBean().getThreadCpuTime(threadId);
     }
 
-    private final class Ping {
-        private final String name;
+    private final class Stall {
+        private final String what;
         private final Duration limit;
+        private final LongSupplier progress;
+        private long seen = Long.MIN_VALUE;
+        private long sinceNs;
+
+        Stall(String what, Duration limit, LongSupplier progress) {
+            this.what = what;
+            this.limit = limit;
+            this.progress = progress;
+        }
+
+        synchronized void restart() {
+            seen = progress.getAsLong();
+            sinceNs = clock.nanoTime();
+        }
+
+        synchronized Optional<String> check() {
+            if (progress.getAsLong() != seen) {
+                restart();
+            }
+            return clock.nanoTime() - sinceNs > limit.toNanos()
+                    ? Optional.of(what + " within " + limit.toSeconds() + " s")
+                    : Optional.empty();
+        }
+    }
+
+    private static final class Ping {
+        private final Stall stall;
         private final Supplier<CompletableFuture<Void>> send;
         private CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
-        private long sentAtNs;
 
-        Ping(String name, Duration limit, Supplier<CompletableFuture<Void>> send) {
-            this.name = name;
-            this.limit = limit;
+        Ping(Stall stall, Supplier<CompletableFuture<Void>> send) {
+            this.stall = stall;
             this.send = send;
         }
 
         synchronized Optional<String> check() {
             if (sent.isDone()) {
-                sentAtNs = clock.nanoTime();
+                stall.restart();
                 sent = send.get();
             }
-            return overdue(sentAtNs, limit, name + " has not responded");
+            return stall.check();
         }
     }
 }

@@ -109,11 +109,7 @@ final class MetadataWiring {
     QuorumNode start(Optional<MirrorSettings> mirror, Readiness readiness, OpenedParts opened) {
         QuorumNode node = launch(mirror, readiness.liveness(), opened);
         readiness.phase("waiting for the metadata quorum's leader, and replaying the metadata log");
-        Waiting.whileProgressing(
-                "the connection to the metadata quorum",
-                QUORUM_TIMEOUT,
-                () -> node.image().offset(),
-                node.ready());
+        Waiting.whileProgressing("the connection to the metadata quorum", QUORUM_TIMEOUT, node::progress, node.ready());
         Waiting.on("the initial load of the ACLs", READY_TIMEOUT, rights.loaded());
         return node;
     }
@@ -132,7 +128,11 @@ final class MetadataWiring {
                         PeerRequests.open(controllers(), "peer-client-" + config.nodeId(), 1, runtime.clock())));
         QuorumNode node = opened.add(
                 "metadata",
-                liveness.within("opening the metadata directory", Liveness.METADATA_LIMIT, () -> open(mirror)));
+                liveness.whileProgressing(
+                        "opening the metadata directory",
+                        Liveness.METADATA_LIMIT,
+                        Liveness.cpuTimeOfThisThread(),
+                        () -> open(mirror)));
         liveness.watchMetadata(node);
         rights.follow(node);
         LeaderForward forward = new LeaderForward(node, config.nodeId(), peers);
@@ -259,7 +259,7 @@ final class MetadataWiring {
     }
 
     /** Registers this process as the broker and waits until its image says so. */
-    RegisteredBroker register(MetadataNode node, Map<String, Integer> boundPorts, WalLanes lanes) {
+    RegisteredBroker register(QuorumNode node, Map<String, Integer> boundPorts, WalLanes lanes) {
         List<Endpoint> endpoints = config.advertisedListeners(boundPorts).stream()
                 .map(endpoint -> new Endpoint(
                         endpoint.listener(), endpoint.securityProtocol().name, endpoint.host(), endpoint.port()))
@@ -278,7 +278,7 @@ final class MetadataWiring {
         Waiting.whileProgressing(
                 "the catch-up of the broker's metadata",
                 READY_TIMEOUT,
-                () -> node.image().offset(),
+                node::progress,
                 node.awaitOffset(registered.offset()));
         return registered;
     }

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 class LivenessTest {
@@ -19,7 +21,7 @@ class LivenessTest {
 
     @Test
     void waitingForTheQuorumIsNoFault() {
-        health.liveness().watchThread("a thread", LIMIT, () -> CompletableFuture.completedFuture(null));
+        health.liveness().watchThread("a thread", LIMIT, () -> 0, () -> CompletableFuture.completedFuture(null));
         health.phase("waiting for the metadata quorum's leader");
         assertThat(health.isLive()).isTrue();
         time.advance(3_600_000);
@@ -30,7 +32,7 @@ class LivenessTest {
     @Test
     void aStuckThreadFailsBothProbes() {
         health.ready(List::of);
-        health.liveness().watchThread("a thread", LIMIT, CompletableFuture::new);
+        health.liveness().watchThread("a thread", LIMIT, () -> 0, CompletableFuture::new);
         assertThat(health.isLive()).isTrue();
         time.advance(11_000);
 
@@ -40,13 +42,41 @@ class LivenessTest {
 
     @Test
     void aStartupStepThatHangsIsAFaultUntilItEnds() {
-        Optional<String> meanwhile = health.liveness().within("loading", LIMIT, () -> {
+        Optional<String> meanwhile = health.liveness().whileProgressing("loading", LIMIT, () -> 0, () -> {
+            assertThat(health.isLive()).isTrue();
             time.advance(11_000);
             return health.notLiveReason();
         });
 
-        assertThat(meanwhile).contains("loading has not finished within 10 s");
+        assertThat(meanwhile).contains("loading has made no progress within 10 s");
         assertThat(health.isLive()).isTrue();
+    }
+
+    @Test
+    void aBusyThreadIsLiveForAsLongAsItProgresses() {
+        AtomicLong batches = new AtomicLong();
+        health.liveness().watchThread("a thread", LIMIT, batches::get, CompletableFuture::new);
+        for (int i = 0; i < 3; i++) {
+            batches.incrementAndGet();
+            assertThat(health.isLive()).isTrue();
+            time.advance(11_000);
+        }
+
+        assertThat(health.isLive()).isFalse();
+    }
+
+    @Test
+    void aStartupStepIsLiveForAsLongAsItComputes() {
+        LongSupplier cpuTime = Liveness.cpuTimeOfThisThread();
+        boolean isLive = health.liveness().whileProgressing("loading", LIMIT, cpuTime, () -> {
+            assertThat(health.isLive()).isTrue();
+            long before = cpuTime.getAsLong();
+            await().pollInSameThread().until(() -> cpuTime.getAsLong() > before);
+            time.advance(11_000);
+            return health.isLive();
+        });
+
+        assertThat(isLive).isTrue();
     }
 
     @Test

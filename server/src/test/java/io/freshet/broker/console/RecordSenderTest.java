@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.freshet.broker.console.RecordSender.Given;
+import io.freshet.broker.console.RecordSender.Part;
+import org.junit.jupiter.api.Test;
+
+class RecordSenderTest {
+    private static Given parse(String json) {
+        return RecordSender.parse(json.replace('\'', '"').getBytes(UTF_8));
+    }
+
+    @Test
+    void aMisspelledFieldIsRejected() {
+        assertThatThrownBy(() -> parse("{'key': {'text': 'k'}, 'vaule': {'text': 'v'}}"))
+                .hasMessageContaining("Unknown field 'vaule'");
+        assertThatThrownBy(() -> parse("{'value': {'amount': 5}}")).hasMessageContaining("Unknown field 'amount'");
+    }
+
+    @Test
+    void aRecordWithoutAValueIsATombstone() {
+        assertThat(parse("{'key': {'text': 'k'}}")).isEqualTo(new Given(null, new Part("k", null, null), null, null));
+    }
+}
