@@ -165,7 +165,7 @@ freshet_memory_opts() {
 # the variable, but not less than the JVM's own default, which is the size of the heap.
 freshet_direct_memory_opts() {
   NODE_MEMORY_OPTS=
-  local role least heap direct=3072 writer option given=0
+  local role least heap direct=3072 writer option given=0 sizing=()
   for option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $KAFKA_HEAP_OPTS ${KAFKA_JVM_PERFORMANCE_OPTS:-} ${KAFKA_OPTS:-}; do
     [[ $option != -XX:MaxDirectMemorySize=* ]] || return 0
     if [[ $option =~ ^(-Xmx|-XX:MaxHeapSize=)([0-9]{1,15})([kKmMgG]?)$ ]]; then
@@ -176,7 +176,13 @@ freshet_direct_memory_opts() {
         [gG]) given=$((given << 10)) ;;
       esac
     fi
+    case $option in -Xm[sx]* | -XX:*HeapSize=* | -XX:M*RAM*=* | -XX:?UseContainerSupport) sizing+=("$option") ;; esac
   done
+  if [ "$given" = 0 ]; then # the JVM derives the heap from the memory of the machine or the container
+    option=$(unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS
+      "$JAVA" ${sizing[@]+"${sizing[@]}"} -XX:+UseG1GC -XX:+PrintFlagsFinal -version 2>/dev/null </dev/null || true)
+    if [[ $option =~ \ MaxHeapSize\ +=\ ([0-9]+) ]]; then given=$((BASH_REMATCH[1] >> 20)); fi
+  fi
   if freshet_is_limited; then
     freshet_sizes "$@"
     if [ $role = broker ] && ! freshet_fits $((given > direct ? given : direct)) "$@"; then

@@ -2,6 +2,7 @@
 package io.freshet.cli;
 
 import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.ServerConfig;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +25,6 @@ final class ServerDefaults {
     private static final String CONTROLLER_NAMES = "controller.listener.names";
     private static final String DATA_DIRECTORY = "/var/lib/freshet";
     private static final String PLAINTEXT = "PLAINTEXT";
-    private static final String DEFAULT_PORT_LISTENER = "DEFAULT_PORT";
     private static final int CLIENT_PORT = 9092;
     private static final int CONTROLLER_PORT = 9093;
     private static final Pattern LISTENER = Pattern.compile("([^:/]+)://(.*):(\\d{1,5})");
@@ -33,8 +33,12 @@ final class ServerDefaults {
 
     private ServerDefaults() {}
 
-    /** Completes a configuration that has no file. An empty one becomes a single node that clients reach at localhost:9092. */
-    static void addForContainer(Map<String, String> values) {
+    /**
+     * Completes a configuration that has no file. An empty one becomes a single node that clients reach at localhost:9092.
+     *
+     * @return the {@linkplain ServerConfig#secondPorts second ports}
+     */
+    static Map<String, Integer> addForContainer(Map<String, String> values) {
         if (!values.containsKey("log.dir")) {
             values.putIfAbsent("log.dirs", DATA_DIRECTORY);
         }
@@ -43,19 +47,22 @@ final class ServerDefaults {
         boolean isSingle = hasRole(values, "broker")
                 && hasRole(values, "controller")
                 && Stream.of(BOOTSTRAP, VOTERS).noneMatch(values::containsKey);
-        if (values.getOrDefault(LISTENERS, "").isBlank()) {
-            deriveListeners(values, isSingle);
-        }
+        Map<String, Integer> secondPorts =
+                values.getOrDefault(LISTENERS, "").isBlank() ? deriveListeners(values, isSingle) : Map.of();
         if (isSingle) {
             Address own =
                     addresses(values, LISTENERS).get(controllerNames(values).get(0));
             values.put(BOOTSTRAP, "localhost:" + (own == null ? CONTROLLER_PORT : own.port()));
             values.putIfAbsent("node.id", values.getOrDefault("broker.id", "1"));
         }
+        return secondPorts;
     }
 
-    /** As in the Kafka images, a broker binds the ports that it advertises, on all interfaces. */
-    private static void deriveListeners(Map<String, String> values, boolean isSingle) {
+    /**
+     * As in the Kafka images, a broker binds the ports that it advertises, on all interfaces. A node whose only client listener is
+     * PLAINTEXT keeps the default ports, because a container may publish them under other numbers, as in -p 29092:9092.
+     */
+    private static Map<String, Integer> deriveListeners(Map<String, String> values, boolean isSingle) {
         if (isSingle) {
             values.putIfAbsent(ADVERTISED, "PLAINTEXT://localhost:" + CLIENT_PORT);
         }
@@ -69,25 +76,22 @@ final class ServerDefaults {
                 bound.put(PLAINTEXT, new Address("", CLIENT_PORT));
             }
         }
-        boolean isPlain = bound.keySet().stream().allMatch(PLAINTEXT::equals) && !values.containsKey(PROTOCOLS);
-        if (isPlain && !values.containsKey("authorizer.class.name")) {
+        boolean hasDefaultNames = bound.keySet().stream().allMatch(PLAINTEXT::equals);
+        if (hasDefaultNames && !values.containsKey(PROTOCOLS) && !values.containsKey("authorizer.class.name")) {
             values.putIfAbsent(FreshetKeys.HTTP_LISTENER, ":8080"); // exposes nothing that the Kafka listener does not
-        }
-        Address client = advertised.get(PLAINTEXT);
-        boolean isDefault = isPlain && isSingle && controllers.equals(List.of("CONTROLLER"));
-        if (isDefault && client != null && client.port() != CLIENT_PORT) {
-            // A container may publish port 9092 under the advertised number, as in -p 29092:9092.
-            bound.put(DEFAULT_PORT_LISTENER, new Address("", CLIENT_PORT));
-            values.put(ADVERTISED, values.get(ADVERTISED) + "," + format(Map.of(DEFAULT_PORT_LISTENER, client)));
-            values.put(PROTOCOLS, "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT," + DEFAULT_PORT_LISTENER + ":PLAINTEXT");
         }
         if (hasRole(values, "controller")) {
             // A single node has no peers that expect the default port, so it leaves that port to its clients.
             Address own = advertised.get(controllers.get(0));
-            int port = own != null ? own.port() : isSingle ? unusedPort(bound) : CONTROLLER_PORT;
+            int port = isSingle ? unusedPort(bound) : CONTROLLER_PORT;
+            if (own != null && (isSingle || !hasDefaultNames)) {
+                port = own.port();
+            }
             bound.put(controllers.get(0), new Address(isSingle ? "localhost" : "", port));
         }
+        Address client = hasDefaultNames ? bound.replace(PLAINTEXT, new Address("", CLIENT_PORT)) : null;
         values.put(LISTENERS, format(bound));
+        return client == null || client.port() == CLIENT_PORT ? Map.of() : Map.of(PLAINTEXT, client.port());
     }
 
     private static int unusedPort(Map<String, Address> bound) {

@@ -96,15 +96,16 @@ final class ServerOptions {
 
     private ServerConfig complete(Map<String, String> values, ImageConventions images) {
         images.resolveSecrets(values);
+        Map<String, Integer> secondPorts = Map.of();
         if (file == null) {
             images.rejectMountedFile();
             ImageConventions.rejectUnlistedNodes(values);
-            ServerDefaults.addForContainer(values);
+            secondPorts = ServerDefaults.addForContainer(values);
         }
         if (formatIfEmpty) {
             ServerDefaults.addAutoJoin(values);
         }
-        return ServerConfig.forThisProcess(values);
+        return ServerConfig.forThisProcess(values).withSecondPorts(secondPorts);
     }
 
     /** Empty without {@code --format-if-empty}. */

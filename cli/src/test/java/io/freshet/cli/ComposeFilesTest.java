@@ -139,8 +139,8 @@ class ComposeFilesTest {
                 row(
                         "An advertised port that may be mapped to 9092",
                         "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:29092",
-                        "listeners=PLAINTEXT://:29092,DEFAULT_PORT://:9092,CONTROLLER://localhost:9093",
-                        "advertised.listeners=PLAINTEXT://localhost:29092,DEFAULT_PORT://localhost:29092",
+                        "listeners=PLAINTEXT://:9092,CONTROLLER://localhost:9093",
+                        "advertised.listeners=PLAINTEXT://localhost:29092",
                         "http.listener=:8080"),
                 row("ZooKeeper left over in a KRaft file", APACHE + "KAFKA_ZOOKEEPER_CONNECT=zk:2181", "node.id=1"),
                 row("Service links", APACHE + """
@@ -235,6 +235,17 @@ class ComposeFilesTest {
                 """.replace("HOST", host));
 
         assertThat(MetadataFormat.isFormatted(root.resolve("data"))).isTrue();
+    }
+
+    @Test
+    void aNodeOfAClusterKeepsTheDefaultPortsThatAContainerMayPublishUnderOtherNumbers() throws IOException {
+        String remapped =
+                three(APACHE) + STORE + "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka:29092,CONTROLLER://kafka:29093\n";
+        ServerConfig config = config(remapped + "KAFKA_LISTENERS=");
+
+        assertThat(config.values()).containsEntry("listeners", "PLAINTEXT://:9092,CONTROLLER://:9093");
+        assertThat(config.secondPorts()).isEqualTo(Map.of("PLAINTEXT", 29092));
+        assertThat(config(remapped).secondPorts()).isEmpty();
     }
 
     @Test

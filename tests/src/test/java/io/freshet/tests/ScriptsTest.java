@@ -39,10 +39,11 @@ class ScriptsTest {
         Path java = Files.createDirectories(home.resolve("jdk/bin")).resolve("java");
         Files.writeString(java, """
                 #!/usr/bin/env bash
-                printf '%s\\n' "$@"
+                printf '%%s\\n' "$@"
                 for last; do :; done
+                if [ "$last" = -version ]; then exec "%s/bin/java" "$@"; fi
                 if [ -e "$last" ]; then cat "$last"; fi
-                """);
+                """.formatted(System.getProperty("java.home")));
         assertThat(java.toFile().setExecutable(true)).isTrue();
         Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
     }
@@ -122,7 +123,9 @@ class ScriptsTest {
     @ParameterizedTest
     @CsvSource({
         "none, -Xms512m -Xmx512m, 3072m",
-        "none, -XX:MaxRAMPercentage=25, 3072m",
+        "none, -XX:MaxRAM=8g -XX:MaxRAMPercentage=25, 3072m",
+        "none, -XX:MaxRAM=8g -XX:MaxRAMPercentage=75, ''",
+        "4Gi, -XX:MaxRAM=4g -XX:MaxRAMPercentage=50, ''",
         "none, -Xmx512m -XX:MaxDirectMemorySize=1g, 1g",
         "none, -Xmx8G, ''",
         "4Gi, -Xmx1024M, 1792m",

@@ -59,8 +59,14 @@ public final class ServerConfig {
     private final Optional<ExternalCatalog> tableCatalog;
     private final List<String> notes;
     private final RenewableValues renewable;
+    private final Map<String, Integer> secondPorts;
 
     private ServerConfig(Map<String, String> values, RenewableValues renewable) {
+        this(values, renewable, Map.of());
+    }
+
+    private ServerConfig(Map<String, String> values, RenewableValues renewable, Map<String, Integer> secondPorts) {
+        this.secondPorts = Map.copyOf(secondPorts);
         this.renewable = renewable;
         List<String> all = new ArrayList<>(KeyCheck.check(values, knownKeys()));
         this.values = Map.copyOf(values);
@@ -392,6 +398,15 @@ public final class ServerConfig {
         return endpoints(SocketServerConfigs.LISTENERS_CONFIG).stream()
                 .filter(endpoint -> !kafka.controllerListenerNames().contains(endpoint.listener()))
                 .toList();
+    }
+
+    /** By listener name, another port on which a client listener accepts connections if that port is available. */
+    public Map<String, Integer> secondPorts() {
+        return secondPorts;
+    }
+
+    public ServerConfig withSecondPorts(Map<String, Integer> ports) {
+        return ports.equals(secondPorts) ? this : new ServerConfig(values, renewable, ports);
     }
 
     /**

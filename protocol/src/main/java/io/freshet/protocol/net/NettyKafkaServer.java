@@ -218,7 +218,9 @@ public final class NettyKafkaServer implements KafkaServer {
     }
 
     private void bind(Listener listener) {
-        parts.metrics().countConnections(listener.name(), parts.counts());
+        if (!ports.containsKey(listener.name())) { // a listener may have two ports
+            parts.metrics().countConnections(listener.name(), parts.counts());
+        }
         KafkaServerConfig.Sockets sockets = parts.config().sockets();
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(eventLoops)

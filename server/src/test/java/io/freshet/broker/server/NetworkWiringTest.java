@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.protocol.KafkaServerConfig.Sockets;
+import io.freshet.protocol.Listener;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +29,20 @@ class NetworkWiringTest {
     @Test
     void theOperatingSystemSizesTheBuffersByDefault() {
         assertThat(sockets(Map.of())).isEqualTo(Sockets.defaults());
+    }
+
+    @Test
+    void aSecondPortIsBoundOnlyIfItIsAvailable() throws IOException {
+        Listener first = new Listener("PLAINTEXT", "127.0.0.1", 9092);
+
+        assertThat(NetworkWiring.withSecondPorts(List.of(first), Map.of("PLAINTEXT", 0)))
+                .hasSize(2)
+                .endsWith(first)
+                .allMatch(listener -> listener.name().equals("PLAINTEXT"));
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName(first.host()))) {
+            assertThat(NetworkWiring.withSecondPorts(List.of(first), Map.of("PLAINTEXT", taken.getLocalPort())))
+                    .containsExactly(first);
+        }
     }
 
     private static Sockets sockets(Map<String, String> settings) {
