@@ -96,9 +96,9 @@ public final class StoreMarks {
         boolean isUsedMark = mark.filter(owner::hasUsedMark).isPresent();
         return readOwner(store).thenCompose(name -> {
             if (name.isEmpty()) {
-                return isUsedMark || owner.hasUsedUri(uri)
-                        ? CompletableFuture.completedFuture(null)
-                        : requireNoSlots(store, owner);
+                boolean isKnown =
+                        isUsedMark || owner.hasUsedUri(uri) || (mark.isEmpty() && owner.mayHaveWithdrawn(uri));
+                return isKnown ? CompletableFuture.completedFuture(null) : requireNoSlots(store, owner);
             }
             if (isUsedMark && !name.get().equals(owner.name())) {
                 return store.put(ObjectKeys.WAL_STORE_OWNER, TextObjects.encode(List.of(owner.name())));

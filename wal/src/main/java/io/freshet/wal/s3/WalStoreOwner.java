@@ -37,6 +37,15 @@ public record WalStoreOwner(String clusterId, UUID storeId, Supplier<List<WalSta
         return markedStores().anyMatch(store -> store.uri().equals(uri));
     }
 
+    /** Whether a WAL may have had a mark for this URI that it has withdrawn since. Only a changed placement can have lost one. */
+    boolean mayHaveWithdrawn(String uri) {
+        return wals.get().stream()
+                .map(WalState::placement)
+                .filter(placement -> placement.version() > 1)
+                .flatMap(placement -> placement.stores().stream())
+                .anyMatch(store -> store.uri().equals(uri));
+    }
+
     private Stream<WalStore> markedStores() {
         return wals.get().stream()
                 .flatMap(wal -> wal.placement().stores().stream())

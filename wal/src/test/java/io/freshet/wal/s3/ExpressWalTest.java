@@ -8,6 +8,7 @@ import static io.freshet.wal.s3.ExpressCluster.URIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalStore;
 import io.freshet.wal.s3.SimBucket.Fate;
 import java.nio.ByteBuffer;
@@ -16,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the express simulation does not show: messages, bounds, timing and stored formats. */
 class ExpressWalTest {
@@ -229,6 +232,31 @@ class ExpressWalTest {
         assertThat(cluster.wal().placement().stores().get(1).mark())
                 .startsWith("cluster:")
                 .isNotEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withdrawnStoresThatKeptOnlyTheirSlotsAreUsedAgain(boolean restarts) {
+        S3Wal wal = cluster.open();
+        write(wal);
+        runtime.advance(100);
+        for (SimBucket store : cluster.stores) {
+            store.remove(ObjectKeys.WAL_STORE_MARK);
+            store.remove(ObjectKeys.WAL_STORE_OWNER);
+        }
+        runtime.advance(5_000);
+        cluster.stores.forEach(store -> store.network = DOWN);
+        runtime.await(wal.trim(wal.endLsn()));
+        runtime.advance(1_100);
+        assertThat(cluster.wal().placement().stores()).noneMatch(WalStore::isMarked);
+        if (restarts) {
+            runtime.await(wal.shutdown());
+        }
+
+        cluster.stores.forEach(store -> store.network = UP);
+        SimEntry entry = append(restarts ? cluster.open() : wal);
+        runtime.advance(5_000);
+        assertThat(entry.isDurable()).isTrue();
     }
 
     @Test

@@ -80,6 +80,17 @@ class StoreMarksTest {
     }
 
     @Test
+    void aStoreThatNeverRespondedIsNotAdoptedWithItsSlots() {
+        bucket.remove(ObjectKeys.WAL_STORE_OWNER);
+        bucket.remove(ObjectKeys.WAL_STORE_MARK);
+        ExpressCluster next = new ExpressCluster();
+        next.stores.get(0).network = ExpressCluster.DOWN;
+        next.open();
+        assertThatThrownBy(() -> claim(owner(2, next.quorum::states)))
+                .hasMessageContaining("WALs that this cluster does not know");
+    }
+
+    @Test
     void anEmptiedStoreBelongsToTheFirstClaimant() {
         cluster.empty(0);
         claim(successor);
