@@ -120,6 +120,12 @@ final class ZoneBroker {
         }
 
         @Override
+        public int partitionCount(String topic) {
+            TopicImage known = image().topics().getTopic(topic);
+            return known == null ? 0 : known.partitions().size();
+        }
+
+        @Override
         public Route route(KafkaRequest request, TopicPartition partition) {
             return ZoneBroker.this.route(request, partition);
         }

@@ -147,6 +147,10 @@ public final class Routes {
                 && byClient.allows(new Key(clientKey(request), partition), cause, nowNanos);
     }
 
+    public static boolean isJavaClient(KafkaRequest request) {
+        return request.context().clientInformation.softwareName().equals("apache-kafka-java");
+    }
+
     /** A hash of the client's address and ID, which is the same on all brokers. */
     public static long clientKey(KafkaRequest request) {
         return ((long) request.clientAddress().hashCode() << Integer.SIZE)

@@ -2,10 +2,12 @@
 package io.freshet.broker.zones.relay;
 
 import io.freshet.broker.api.DelegatingRequest;
+import io.freshet.broker.produce.ProducePart;
 import io.freshet.common.FreshetException;
 import io.freshet.protocol.KafkaRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,10 +20,16 @@ final class AcksZeroRequests {
     private static final Logger LOG = LoggerFactory.getLogger(AcksZeroRequests.class);
     private static final long WARNING_PERIOD_NS = TimeUnit.SECONDS.toNanos(10);
 
+    private final ProduceSplit.Topics topics;
+
     private boolean hasWarned;
     private long warnedNs;
 
-    /** For {@code acks=0} and a client with a zone, a request whose failure is only logged. Other requests are returned unchanged. */
+    AcksZeroRequests(ProduceSplit.Topics topics) {
+        this.topics = topics;
+    }
+
+    /** For {@code acks=0} and a client with a zone, a request whose failure in a known partition is only logged. Other requests are returned unchanged. */
     KafkaRequest keepingConnection(KafkaRequest request) {
         if (request.clientZone().isEmpty() || ((ProduceRequest) request.body()).acks() != 0) {
             return request;
@@ -37,10 +45,22 @@ final class AcksZeroRequests {
 
             @Override
             public void disconnect(String reason) {
+                if (ProducePart.of(((ProduceRequest) request.body()).data()).stream()
+                        .anyMatch(part -> isUnknown(part))) {
+                    request.disconnect(reason);
+                    return;
+                }
                 warn(request, reason);
                 request.respondNothing(CompletableFuture.completedFuture(null));
             }
         };
+    }
+
+    /** The producer's metadata is stale, for example because the topic was recreated. Only a closed connection makes it refresh. */
+    private boolean isUnknown(ProducePart part) {
+        Uuid topicId = part.topic().topicId();
+        String topic = topicId.equals(Uuid.ZERO_UUID) ? part.topic().name() : topics.nameOf(topicId);
+        return topic == null || part.partition().index() >= topics.partitionCount(topic);
     }
 
     private void warn(KafkaRequest request, String reason) {

@@ -8,6 +8,7 @@ import io.freshet.broker.api.Replies;
 import io.freshet.broker.api.RequestTimeouts;
 import io.freshet.broker.api.Rights;
 import io.freshet.broker.produce.ProducePart;
+import io.freshet.broker.zones.map.Routes;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.common.runtime.Clock;
 import io.freshet.protocol.KafkaRequest;
@@ -34,6 +35,9 @@ import org.apache.kafka.common.requests.ProduceResponse;
 /** Sends the parts of a produce request to the ordinary handler and to their owners, and merges the responses. Thread-safe. */
 public final class ProduceRelay implements RequestHandler {
     private static final long CONGESTED_PAUSE_MS = 50;
+    private static final short ACKS_ALL = -1;
+    /** How long most clients wait for a response by default. */
+    private static final int USUAL_CLIENT_TIMEOUT_MS = 30_000;
 
     private final int brokerId;
     private final Relay relay;
@@ -41,7 +45,7 @@ public final class ProduceRelay implements RequestHandler {
     private final Rights rights;
     private final BiConsumer<Integer, Integer> onRelayed;
     private final RequestHandler ordinary;
-    private final AcksZeroRequests acksZero = new AcksZeroRequests();
+    private final AcksZeroRequests acksZero;
     /** By connection ID and owner. Only a connection's event loop uses its inner map. */
     private final Map<String, Map<Integer, Path>> paths = new ConcurrentHashMap<>();
 
@@ -75,6 +79,7 @@ public final class ProduceRelay implements RequestHandler {
         this.rights = rights;
         this.onRelayed = onRelayed;
         this.ordinary = ordinary;
+        this.acksZero = new AcksZeroRequests(topics);
     }
 
     /** The owner's side. */
@@ -200,11 +205,20 @@ public final class ProduceRelay implements RequestHandler {
         CompletableFuture<ByteBuffer> result = relay.send(path.connection, ownerId, message, allEnded)
                 .whenComplete((bytes, error) -> path.inFlight.decrementAndGet());
         message.release();
-        // A client that times out closes the connection, and also resends what other owners have appended.
-        long timeoutMs = RequestTimeouts.atLeast(data.timeoutMs()) * 9L / 10;
-        return relay.within(timeoutMs, ownerId, result)
+        return relay.within(timeoutMs(request, data), ownerId, result)
                 .thenApply(bytes -> RelayedResponses.decode(data, bytes, version))
                 .exceptionally(error -> RelayedResponses.failure(data, error));
+    }
+
+    /**
+     * A client that times out closes the connection, and also resends what other owners have appended. The request's timeout is also the
+     * Java client's own. Other clients wait longer, and without {@code acks=all} Kafka ignores it, so an early error would cause duplicates.
+     */
+    private static long timeoutMs(KafkaRequest request, ProduceRequestData data) {
+        int timeoutMs = data.acks() == ACKS_ALL || Routes.isJavaClient(request)
+                ? RequestTimeouts.atLeast(data.timeoutMs())
+                : Math.max(data.timeoutMs(), USUAL_CLIENT_TIMEOUT_MS);
+        return timeoutMs * 9L / 10;
     }
 
     private static void requireSuccess(List<ProduceResponseData> responses) {

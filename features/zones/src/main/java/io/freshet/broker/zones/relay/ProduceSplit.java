@@ -40,6 +40,9 @@ public record ProduceSplit(@Nullable ProduceRequestData local, Map<Integer, Prod
         @Nullable
         String nameOf(Uuid topicId);
 
+        /** Zero if the topic is unknown. */
+        int partitionCount(String topic);
+
         Route route(KafkaRequest request, TopicPartition partition);
 
         /** Whether an owner is known to hang. */

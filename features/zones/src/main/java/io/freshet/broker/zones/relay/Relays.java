@@ -129,6 +129,12 @@ public final class Relays implements ZonePart {
         }
 
         @Override
+        public int partitionCount(String topic) {
+            TopicImage known = broker.metadata().image().topics().getTopic(topic);
+            return known == null ? 0 : known.partitions().size();
+        }
+
+        @Override
         public Route route(KafkaRequest request, TopicPartition partition) {
             return context.routes().of(request, request.clientZone(), partition);
         }

@@ -21,8 +21,6 @@ import org.apache.kafka.common.requests.ShareFetchResponse;
 
 /** Presents proxies to clients as leaders and replicas. While routing is off, requests pass unchanged. Thread-safe. */
 public final class ZoneRouting implements ZonePart {
-    private static final String JAVA_CLIENT = "apache-kafka-java";
-
     private final ApiRouter router;
     private final Supplier<ZoneMap> map;
     private final Routes routes;
@@ -63,7 +61,7 @@ public final class ZoneRouting implements ZonePart {
                 && !map.get()
                         .zoneNamed(((FetchRequest) request.body()).rackId())
                         .isEmpty()
-                && request.context().clientInformation.softwareName().equals(JAVA_CLIENT)) {
+                && Routes.isJavaClient(request)) {
             boolean isRedirected = response.data().responses().stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .anyMatch(FetchResponse::isPreferredReplica);

@@ -70,6 +70,8 @@ class ProduceRelayTest implements ProduceSplit.Topics, Rights {
     private KafkaPrincipal principal = ALICE;
     private String zone = "a";
     private short version = 12;
+    private Uuid topicId = TOPIC_ID;
+    private int timeoutMs = 30_000;
     private boolean hasRoutes = true;
 
     ProduceRelayTest() {
@@ -300,6 +302,23 @@ class ProduceRelayTest implements ProduceSplit.Topics, Rights {
         world.advance(1_000);
     }
 
+    @Test
+    void acksZeroForARecreatedTopicClosesTheConnection() {
+        assertThat(send(0, Map.of(3, PartitionFixture.plain(1))).disconnected()).isDone();
+        version = 13;
+        topicId = new Uuid(9, 9);
+        assertThat(send(0, Map.of(0, PartitionFixture.plain(1))).disconnected()).isDone();
+    }
+
+    @Test
+    void aSlowAppendWithAcksOneOutlastsTheTimeoutThatOtherClientsSend() {
+        timeoutMs = 10_000;
+        FakeRequest request = send(1, Map.of(0, PartitionFixture.plain(1)));
+        world.advance(20_000);
+        appendAtOwner(1);
+        assertThat(results(request)).containsExactly("0 NONE 0");
+    }
+
     private void appendAtOwner(int batches) {
         ownersLog.durable(batches);
         world.advance(10);
@@ -312,11 +331,11 @@ class ProduceRelayTest implements ProduceSplit.Topics, Rights {
 
     private FakeRequest send(int acks, Map<Integer, MemoryRecords> batches) {
         TopicProduceData topic =
-                new TopicProduceData().setName("t").setTopicId(version >= 13 ? TOPIC_ID : Uuid.ZERO_UUID);
+                new TopicProduceData().setName("t").setTopicId(version >= 13 ? topicId : Uuid.ZERO_UUID);
         new TreeMap<>(batches)
                 .forEach((index, records) -> topic.partitionData()
                         .add(new PartitionProduceData().setIndex(index).setRecords(records)));
-        ProduceRequestData data = new ProduceRequestData().setAcks((short) acks).setTimeoutMs(30_000);
+        ProduceRequestData data = new ProduceRequestData().setAcks((short) acks).setTimeoutMs(timeoutMs);
         data.setTransactionalId(transactionalId).topicData().add(topic);
         FakeRequest request = new FakeRequest(new ProduceRequest(data, version), principal);
         requests.add(request);
@@ -383,6 +402,11 @@ class ProduceRelayTest implements ProduceSplit.Topics, Rights {
     @Override
     public @Nullable String nameOf(Uuid topicId) {
         return topicId.equals(TOPIC_ID) ? "t" : null;
+    }
+
+    @Override
+    public int partitionCount(String topic) {
+        return 3;
     }
 
     @Override
