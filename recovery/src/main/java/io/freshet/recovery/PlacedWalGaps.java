@@ -121,8 +121,11 @@ final class PlacedWalGaps {
         boolean hasNewerMarks = current.version() > wal.version();
         if (end.isEmpty() && hasNewerMarks && current.wasWritable() && !(wal.wasWritable() && wal.hasEnoughStores())) {
             losses.add("the records in the " + wal
-                    + ", because the mirror lacks the current marks of its stores. To keep them, first run"
-                    + " bin/freshet storage end-wal " + wal.key(start)
+                    + ", because the mirror lacks the current marks of its stores. To keep them, first "
+                    + (current.hasUnreachableStore()
+                            ? "restore access to the stores (" + current.describeProblems() + "), and then "
+                            : "")
+                    + "run bin/freshet storage end-wal " + wal.key(start)
                     + " --bucket URI --assume-stopped --accept-loss");
             return;
         }

@@ -204,7 +204,8 @@ public final class Restore {
                         + (losses.size() > MAX_LOSSES_LISTED
                                 ? "\n  and " + (losses.size() - MAX_LOSSES_LISTED) + " more"
                                 : "")
-                        + "\nThe directory was not restored. To keep these records, use bin/freshet storage fsck --rebuild. To"
+                        + "\nThe directory was not restored. If a store is unreachable, restore access to it and retry."
+                        + " To keep these records, use bin/freshet storage fsck --rebuild. To"
                         + " discard them, retry with --accept-loss");
             }
             report = RestoreReport.of(state, gaps);

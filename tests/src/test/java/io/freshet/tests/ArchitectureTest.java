@@ -23,6 +23,8 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.freshet.broker.feature.Feature;
 import io.freshet.console.Route;
 import io.freshet.console.WebRoutes;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.driver.StoreDriver;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -114,6 +116,22 @@ class ArchitectureTest {
                 .callMethod(WebRoutes.class, "add", Route.class)
                 .because("HttpRoutes takes a Permission with each route, and the router below it does not")
                 .check(PRODUCT);
+    }
+
+    @Test
+    void storeWrappersForwardScans() {
+        for (Class<?> port : List.of(ObjectStore.class, StoreDriver.class)) {
+            assertThat(PRODUCT.stream()
+                            .filter(type -> type.isAssignableTo(port))
+                            .filter(type -> type.getFields().stream()
+                                    .map(JavaField::getRawType)
+                                    .anyMatch(field -> field.isAssignableTo(ObjectStore.class)
+                                            || field.isAssignableTo(StoreDriver.class))))
+                    .as("the default scan reads a whole directory bucket for each page")
+                    .isNotEmpty()
+                    .allMatch(type -> type.tryGetMethod("scan", String.class, ObjectStore.ScanPosition.class)
+                            .isPresent());
+        }
     }
 
     @Test

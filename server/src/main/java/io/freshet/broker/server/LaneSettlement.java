@@ -31,6 +31,9 @@ final class LaneSettlement {
     private final LongConsumer onSettled;
     private final AtomicBoolean isDue = new AtomicBoolean();
 
+    /** The last image that the partitions have applied. The node's own image can be ahead of the configuration that they read. */
+    private volatile MetadataImage applied = MetadataImage.EMPTY;
+
     /**
      * @param lanes the lanes that this broker runs, the default first
      * @param onSettled receives {@link WalLanes#settledOffset}
@@ -48,7 +51,11 @@ final class LaneSettlement {
         this.onSettled = onSettled;
     }
 
-    /** @param registered differs from the broker's lanes if the block WAL holds records from a run with other settings */
+    /**
+     * Call after the partitions have been added as a listener.
+     *
+     * @param registered differs from the broker's lanes if the block WAL holds records from a run with other settings
+     */
     Scheduler.Cancellable start(List<String> registered, Scheduler scheduler) {
         if (!lanes.contains(WalLanes.BLOCK) || lanes.size() == 1) {
             return () -> {};
@@ -62,6 +69,7 @@ final class LaneSettlement {
     }
 
     private void onChange(MetadataDelta delta, MetadataImage image) {
+        applied = image;
         if (delta.configsDelta() != null
                 && delta.configsDelta().changes().keySet().stream()
                         .filter(resource -> resource.type() == ConfigResource.Type.TOPIC)
@@ -76,10 +84,10 @@ final class LaneSettlement {
 
     /** Below that level, a controller may record only the first change of a topic's lane. */
     private void check() {
-        if (FreshetVersion.of(metadata.image()) < FreshetVersion.SCALE || !isDue.getAndSet(false)) {
+        if (FreshetVersion.of(applied) < FreshetVersion.SCALE || !isDue.getAndSet(false)) {
             return;
         }
-        MetadataImage image = metadata.image();
+        MetadataImage image = applied;
         if (image.topics().topicsById().values().stream().allMatch(topic -> isSettled(image, topic))) {
             onSettled.accept(image.offset());
         } else {

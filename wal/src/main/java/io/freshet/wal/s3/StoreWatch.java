@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalPlacement;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,7 @@ final class StoreWatch {
     private WalPlacement placement;
     private int notedVersion;
     private boolean isNoting;
+    private boolean isProbing;
     private int outageTicks;
     private Scheduler.@Nullable Cancellable timer;
     private volatile List<StoreStatus> statuses = List.of();
@@ -109,16 +111,31 @@ final class StoreWatch {
         }
         start();
         outageTicks = watched.size() > 1 && outage().isPresent() ? outageTicks + 1 : 0;
-        if (outageTicks >= OUTAGE_TICKS_BEFORE_WITHDRAWAL
-                && lane.endLsn() == parts.trimmer().startLsn()) {
-            withdrawUnavailable();
+        if (!isProbing && isWithdrawalDue()) {
+            withdrawIfMainResponds();
         }
     }
 
+    private boolean isWithdrawalDue() {
+        return outageTicks >= OUTAGE_TICKS_BEFORE_WITHDRAWAL
+                && !isNoting
+                && lane.endLsn() == parts.trimmer().startLsn()
+                && (placement.hasExpressQuorum() || notedVersion < placement.version());
+    }
+
+    /** Admitting a store needs the cluster's object store, so a withdrawal during its outage would stop writes until it ends. */
+    private void withdrawIfMainResponds() {
+        isProbing = true;
+        RetryLoop.start(() -> stores.main().stat(ObjectKeys.walPlacementKey(wal.brokerId(), wal.brokerEpoch())))
+                .whenComplete((stat, error) -> parts.slots().tasks().execute(() -> {
+                    isProbing = false;
+                    if (error == null && !isStopped() && outage().isPresent() && isWithdrawalDue()) {
+                        withdrawUnavailable();
+                    }
+                }));
+    }
+
     private void withdrawUnavailable() {
-        if (isNoting) {
-            return;
-        }
         for (Watched store : watched) {
             String problem = problem(store);
             if (problem != null && placement.stores().get(store.index).isMarked()) {

@@ -121,6 +121,19 @@ class ExpressWalTest {
     }
 
     @Test
+    void storesAreNotWithdrawnWhileTheMainBucketIsUnavailable() {
+        S3Wal wal = cluster.open();
+        cluster.main.network = DOWN;
+        cluster.stores.forEach(store -> store.network = DOWN);
+        SimEntry entry = append(wal);
+        runtime.advance(10_000);
+
+        cluster.stores.forEach(store -> store.network = UP);
+        runtime.advance(2_000);
+        assertThat(entry.isDurable()).isTrue();
+    }
+
+    @Test
     void aListingThatMakesProgressHasNoDeadline() {
         write(cluster.open());
         for (SimBucket store : cluster.stores) {
