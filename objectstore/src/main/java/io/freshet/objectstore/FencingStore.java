@@ -8,7 +8,6 @@ import io.freshet.common.runtime.Scheduler;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.ByteBuffer;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * put-if-absent fails with UNAVAILABLE without being sent. A check that fails with an error, such as throttling, changes nothing.
  * Thread-safe.
  */
-public final class FencingStore implements ObjectStore {
+public final class FencingStore extends ForwardingStore {
     static final long PERIOD_MS = 10_000;
 
     /** The first put creates the key. The second one also succeeds if the store is emptied in between. */
@@ -32,7 +31,6 @@ public final class FencingStore implements ObjectStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(FencingStore.class);
 
-    private final ObjectStore store;
     private final String key;
     private final Scheduler scheduler;
     private Scheduler.@Nullable Cancellable timer;
@@ -42,7 +40,7 @@ public final class FencingStore implements ObjectStore {
     private volatile @Nullable String problem;
 
     private FencingStore(ObjectStore store, int nodeId, Scheduler scheduler) {
-        this.store = store;
+        super(store);
         this.key = "probe/fencing-" + nodeId;
         this.scheduler = scheduler;
     }
@@ -68,7 +66,7 @@ public final class FencingStore implements ObjectStore {
         }
         String reason = problem;
         return reason == null
-                ? store.putIfAbsent(key, body)
+                ? super.putIfAbsent(key, body)
                 : CompletableFuture.failedFuture(new FreshetException(ErrorKind.UNAVAILABLE, reason));
     }
 
@@ -86,7 +84,7 @@ public final class FencingStore implements ObjectStore {
     }
 
     private void check() {
-        RetryLoop.start(() -> store.putIfAbsent(key, List.of(ByteBuffer.allocate(1))))
+        RetryLoop.start(() -> super.putIfAbsent(key, List.of(ByteBuffer.allocate(1))))
                 .whenComplete(this::checked);
     }
 
@@ -113,51 +111,6 @@ public final class FencingStore implements ObjectStore {
     }
 
     @Override
-    public CompletableFuture<Void> put(String key, List<ByteBuffer> body) {
-        return store.put(key, body);
-    }
-
-    @Override
-    public CompletableFuture<Void> putPieces(String key, PieceSource source) {
-        return store.putPieces(key, source);
-    }
-
-    @Override
-    public CompletableFuture<Void> read(String key, long position, ByteBuffer target) {
-        return store.read(key, position, target);
-    }
-
-    @Override
-    public CompletableFuture<Long> readEnd(String key, ByteBuffer target) {
-        return store.readEnd(key, target);
-    }
-
-    @Override
-    public CompletableFuture<Optional<ObjectStat>> stat(String key) {
-        return store.stat(key);
-    }
-
-    @Override
-    public CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
-        return store.scan(prefix, from);
-    }
-
-    @Override
-    public CompletableFuture<ListPage> list(String prefix, String startAfter, int maxKeys) {
-        return store.list(prefix, startAfter, maxKeys);
-    }
-
-    @Override
-    public CompletableFuture<DeleteOutcome> delete(Collection<String> keys) {
-        return store.delete(keys);
-    }
-
-    @Override
-    public String describe() {
-        return store.describe();
-    }
-
-    @Override
     public void close() {
         synchronized (this) {
             isClosed = true;
@@ -165,6 +118,6 @@ public final class FencingStore implements ObjectStore {
                 timer.cancel();
             }
         }
-        store.close();
+        super.close();
     }
 }

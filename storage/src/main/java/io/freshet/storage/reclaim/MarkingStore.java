@@ -3,13 +3,12 @@ package io.freshet.storage.reclaim;
 
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.objectstore.ForwardingStore;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.PieceSource;
 import java.nio.ByteBuffer;
-import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -21,12 +20,11 @@ import org.slf4j.LoggerFactory;
  * within a quarter of the orphan grace period. A write does not wait for its marker: a missing marker only delays the deletion of an
  * orphan. Thread-safe.
  */
-public final class MarkingStore implements ObjectStore {
+public final class MarkingStore extends ForwardingStore {
     static final int IDS_PER_MARKER = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(MarkingStore.class);
 
-    private final ObjectStore store;
     private final int brokerId;
     private final long validNanos;
     private final Clock clock;
@@ -35,7 +33,7 @@ public final class MarkingStore implements ObjectStore {
     private final NavigableMap<Long, Long> markedNanos = new TreeMap<>();
 
     public MarkingStore(ObjectStore store, int brokerId, long orphanGraceMs, Clock clock) {
-        this.store = store;
+        super(store);
         this.brokerId = brokerId;
         this.validNanos = orphanGraceMs / 4 * 1_000_000;
         this.clock = clock;
@@ -44,13 +42,13 @@ public final class MarkingStore implements ObjectStore {
     @Override
     public CompletableFuture<Void> put(String key, List<ByteBuffer> body) {
         mark(key);
-        return store.put(key, body);
+        return super.put(key, body);
     }
 
     @Override
     public CompletableFuture<Void> putPieces(String key, PieceSource source) {
         mark(key);
-        return store.putPieces(key, source);
+        return super.putPieces(key, source);
     }
 
     private void mark(String key) {
@@ -59,7 +57,7 @@ public final class MarkingStore implements ObjectStore {
             return;
         }
         String marker = ObjectKeys.idMarkerKey(brokerId, objectId);
-        store.put(marker, List.of()).exceptionally(error -> {
+        super.put(marker, List.of()).exceptionally(error -> {
             LOG.debug("Failed to write {}; the next object will have a new marker", marker, error);
             remove(objectId);
             return null;
@@ -79,50 +77,5 @@ public final class MarkingStore implements ObjectStore {
 
     private synchronized void remove(long firstId) {
         markedNanos.remove(firstId);
-    }
-
-    @Override
-    public CompletableFuture<PutOutcome> putIfAbsent(String key, List<ByteBuffer> body) {
-        return store.putIfAbsent(key, body);
-    }
-
-    @Override
-    public CompletableFuture<Void> read(String key, long position, ByteBuffer target) {
-        return store.read(key, position, target);
-    }
-
-    @Override
-    public CompletableFuture<Long> readEnd(String key, ByteBuffer target) {
-        return store.readEnd(key, target);
-    }
-
-    @Override
-    public CompletableFuture<Optional<ObjectStat>> stat(String key) {
-        return store.stat(key);
-    }
-
-    @Override
-    public CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
-        return store.scan(prefix, from);
-    }
-
-    @Override
-    public CompletableFuture<ListPage> list(String prefix, String startAfter, int maxKeys) {
-        return store.list(prefix, startAfter, maxKeys);
-    }
-
-    @Override
-    public CompletableFuture<DeleteOutcome> delete(Collection<String> keys) {
-        return store.delete(keys);
-    }
-
-    @Override
-    public String describe() {
-        return store.describe();
-    }
-
-    @Override
-    public void close() {
-        store.close();
     }
 }

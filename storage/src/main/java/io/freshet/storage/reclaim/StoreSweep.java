@@ -5,12 +5,14 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler.Cancellable;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import io.micrometer.core.instrument.Counter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +48,9 @@ final class StoreSweep implements AutoCloseable {
     private final Suspects suspects;
     private long notBeforeNanos;
     private boolean isLoaded;
+
+    /** Where the pass continues in a store that does not sort its keys. It is not saved. */
+    private @Nullable String token;
 
     /**
      * What is swept.
@@ -134,7 +140,7 @@ final class StoreSweep implements AutoCloseable {
                 .thenCompose(this::deleteIfGarbage)
                 .thenCompose(nothing -> suspects.saveIfDue())
                 .thenRun(() -> {
-                    if (mayList && suspects.position().isEmpty() && suspects.isEmpty()) {
+                    if (mayList && token == null && suspects.position().isEmpty() && suspects.isEmpty()) {
                         notBeforeNanos = parts.clock().nanoTime() + parts.graceMs() / REST_SHARE * 1_000_000;
                     }
                 });
@@ -142,26 +148,28 @@ final class StoreSweep implements AutoCloseable {
 
     /** Completes with the garbage in the next slice. */
     private CompletableFuture<Set<String>> listSlice() {
-        return parts.objectStore()
-                .list(scope.prefix(), suspects.position(), SLICE_KEYS)
-                .thenCompose(page -> {
-                    List<String> keys =
-                            page.objects().stream().map(ObjectStat::key).toList();
-                    return (keys.isEmpty() ? CompletableFuture.completedFuture(Set.<String>of()) : garbage.among(keys))
-                            .thenApply(found -> note(page, found));
-                });
+        ScanPosition from = new ScanPosition(suspects.position(), token);
+        token = null; // it may have expired, so a failure restarts the pass
+        return parts.objectStore().scan(scope.prefix(), from).thenCompose(page -> {
+            List<String> keys = page.objects().stream().map(ObjectStat::key).toList();
+            return (keys.isEmpty() ? CompletableFuture.completedFuture(Set.<String>of()) : garbage.among(keys))
+                    .thenApply(found -> note(page, found));
+        });
     }
 
-    private Set<String> note(ListPage page, Set<String> found) {
+    private Set<String> note(ScanPage page, Set<String> found) {
         String after = suspects.position();
-        String last =
-                page.hasMore() ? page.objects().get(page.objects().size() - 1).key() : "";
-        suspects.removeIf(key -> key.startsWith(scope.prefix())
-                && key.compareTo(after) > 0
-                && (last.isEmpty() || key.compareTo(last) <= 0)
-                && !found.contains(key));
+        ScanPosition next = Objects.requireNonNullElse(page.next(), ScanPosition.after(""));
+        String last = next.startAfter();
+        if (page.isSorted()) {
+            suspects.removeIf(key -> key.startsWith(scope.prefix())
+                    && key.compareTo(after) > 0
+                    && (last.isEmpty() || key.compareTo(last) <= 0)
+                    && !found.contains(key));
+        }
         page.objects().stream().filter(object -> found.contains(object.key())).forEach(suspects::see);
         suspects.moveTo(last);
+        token = next.token();
         return found;
     }
 

@@ -10,6 +10,8 @@ import io.freshet.common.stream.ObjectCommit;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.WalState;
+import io.freshet.objectstore.ForwardingStore;
+import io.freshet.objectstore.ObjectStore;
 import io.freshet.storage.StorageConfig;
 import io.freshet.storage.compact.CompactionConfig;
 import io.freshet.storage.compact.CompactionService;
@@ -21,6 +23,7 @@ import io.freshet.wal.s3.WalStoreOwner;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -313,6 +316,32 @@ class ReclaimTest {
                 .as("a retired WAL and its fence")
                 .doesNotContain(ObjectKeys.slotKey(7, 3, 2), ObjectKeys.slotKey(7, 3, 3))
                 .contains(ObjectKeys.slotKey(7, 4, 0));
+        sweeper.close();
+    }
+
+    @Test
+    void sweepsAnUnorderedStoreWithItsOwnTokens() {
+        List<String> slots =
+                List.of(ObjectKeys.slotKey(8, 1, 2), ObjectKeys.slotKey(8, 1, 0), ObjectKeys.slotKey(8, 1, 1));
+        slots.forEach(key -> fixture.store.put(key, List.of(ByteBuffer.allocate(1))));
+        ObjectStore unordered = new ForwardingStore(fixture.store) {
+            @Override
+            public CompletableFuture<ScanPage> scan(String prefix, ScanPosition from) {
+                int index = Integer.parseInt(Objects.requireNonNullElse(from.token(), "0"));
+                ScanPosition next = index + 1 < slots.size() ? new ScanPosition("", Integer.toString(index + 1)) : null;
+                return stat(slots.get(index))
+                        .thenApply(found -> new ScanPage(found.stream().toList(), false, next));
+            }
+
+            @Override
+            public CompletableFuture<ListPage> list(String prefix, String startAfter, int maxKeys) {
+                return CompletableFuture.failedFuture(new AssertionError("A sorted page reads the whole directory"));
+            }
+        };
+        WalSweeper sweeper =
+                new WalSweeper(SweepParts.of(fixture.config, fixture.parts()).in(unordered), broker -> List.of());
+        fixture.sim.advance(62_000);
+        assertThat(fixture.store.keys()).doesNotContainAnyElementsOf(slots);
         sweeper.close();
     }
 

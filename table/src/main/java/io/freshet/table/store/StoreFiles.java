@@ -4,8 +4,9 @@ package io.freshet.table.store;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.objectstore.ObjectStore;
-import io.freshet.objectstore.ObjectStore.ListPage;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.objectstore.ObjectStore.ScanPage;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,6 @@ import org.apache.iceberg.io.OutputFile;
 /** Files of tables as objects of one store, named as other engines find them. Does not close the store. */
 public final class StoreFiles implements DelegateFileIO {
     private static final long serialVersionUID = 1L;
-    private static final int KEYS_PER_PAGE = 1_000;
 
     private final transient ObjectStore store;
     private final String address;
@@ -71,17 +71,14 @@ public final class StoreFiles implements DelegateFileIO {
     public Iterable<FileInfo> listPrefix(String prefix) {
         String folder = key(reserved.requireOutside(TableFiles.withSlash(prefix)));
         List<FileInfo> found = new ArrayList<>();
-        String after = "";
-        while (true) {
-            ListPage page = Answers.of(store.list(folder, after, KEYS_PER_PAGE));
+        for (ScanPosition position = ScanPosition.after(""); position != null; ) {
+            ScanPage page = Answers.of(store.scan(folder, position));
             for (ObjectStat file : page.objects()) {
                 found.add(new FileInfo(address + "/" + file.key(), file.sizeBytes(), file.modifiedAtMs()));
-                after = file.key();
             }
-            if (!page.hasMore()) {
-                return found;
-            }
+            position = page.next();
         }
+        return found;
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.freshet.broker.zones.relay;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.ObjectStore.ScanPosition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,8 +16,6 @@ import java.util.concurrent.TimeUnit;
 public final class RelaySweeper {
     static final long MIN_AGE_MS = TimeUnit.MINUTES.toMillis(10);
 
-    private static final int KEYS_PER_PAGE = 1_000;
-
     private final ObjectStore store;
     private final Clock clock;
 
@@ -26,21 +25,20 @@ public final class RelaySweeper {
     }
 
     public CompletableFuture<Void> sweep() {
-        return sweepAfter("");
+        return sweepFrom(ScanPosition.after(""));
     }
 
-    private CompletableFuture<Void> sweepAfter(String key) {
-        return store.list(ObjectKeys.RELAY_PREFIX, key, KEYS_PER_PAGE).thenCompose(page -> {
-            List<ObjectStore.ObjectStat> found = page.objects();
-            List<String> old = found.stream()
+    private CompletableFuture<Void> sweepFrom(ScanPosition position) {
+        return store.scan(ObjectKeys.RELAY_PREFIX, position).thenCompose(page -> {
+            ScanPosition next = page.next();
+            List<String> old = page.objects().stream()
                     .filter(object -> clock.wallMs() - object.modifiedAtMs() > MIN_AGE_MS)
                     .map(ObjectStore.ObjectStat::key)
                     .filter(ObjectKeys::isRelayKey)
                     .toList();
             CompletableFuture<?> deleted = old.isEmpty() ? CompletableFuture.completedFuture(null) : store.delete(old);
-            return deleted.thenCompose(outcome -> page.hasMore()
-                    ? sweepAfter(found.get(found.size() - 1).key())
-                    : CompletableFuture.completedFuture(null));
+            return deleted.thenCompose(
+                    outcome -> next != null ? sweepFrom(next) : CompletableFuture.completedFuture(null));
         });
     }
 }
