@@ -2,6 +2,7 @@
 package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.freshet.broker.config.ServerConfig;
@@ -56,6 +57,26 @@ class StoreAdmissionIT {
         }
         assertThat(files("store")).isEqualTo(before);
         assertThat(run("first", "off", "b")).isEqualTo(first);
+    }
+
+    @Test
+    void aClaimDoesNotAdmitLaterClustersWithTheSameId() throws Exception {
+        String cluster = run("first", "off", "a");
+        assertThat(storage("claim", "--cluster-id", cluster, "--accept-loss", "0"))
+                .isZero();
+        run("first", "off", "b");
+        MetadataFormat.format(temp.resolve("second"), cluster, 1, Uuid.randomUuid(), "127.0.0.1", 9093);
+        assertRefused("second", "off", false, cluster, "an earlier cluster with the same ID");
+    }
+
+    @Test
+    void aNewClusterWithAReusedIdDoesNotChangeTheMirror() throws Exception {
+        String cluster = run("first", "async", "a");
+        Set<String> before = files("store");
+        MetadataFormat.format(temp.resolve("second"), cluster, 1, Uuid.randomUuid(), "127.0.0.1", 9093);
+        assertThatThrownBy(() -> BrokerServer.start(config("second", "async")).close())
+                .hasMessageContaining("mirror");
+        assertThat(files("store")).isEqualTo(before);
     }
 
     @Test

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -318,15 +319,15 @@ final class StoreAdmission {
 
     /**
      * An object of an earlier cluster with the same ID: the store has content, although no broker has registered yet. Metadata that was
-     * rebuilt from the store, and a store that an operator has claimed, are exempt.
+     * rebuilt from the store is exempt, and so are the objects that the store held when an operator claimed it.
      */
     private Optional<String> ofPredecessor(MetadataNode metadata, Claimant cluster) {
         boolean isClaimed =
                 owner.said().filter(said -> said.mark().wordMs() > 0).isPresent();
-        if (isClaimed || cluster.rememberedOwner().isPresent() || hasHistory(metadata)) {
+        if (cluster.rememberedOwner().isPresent() || hasHistory(metadata)) {
             return Optional.empty();
         }
-        Optional<String> key = firstKey();
+        Optional<String> key = isClaimed ? firstKeyAfterClaim() : firstKey();
         if (key.isPresent()) {
             // Its writer may have registered just now.
             Waiting.on(
@@ -335,6 +336,20 @@ final class StoreAdmission {
                     metadata.controller().barrier());
         }
         return key.filter(found -> !hasHistory(metadata));
+    }
+
+    private Optional<String> firstKeyAfterClaim() {
+        long claimedAtMs = Waiting.on(
+                        "the lookup of " + StoreOwner.KEY,
+                        TIMEOUT,
+                        opened.store().stat(StoreOwner.KEY))
+                .map(ObjectStat::modifiedAtMs)
+                .orElse(0L);
+        return Stream.of(ObjectKeys.WAL_PREFIX, ObjectKeys.DATA_PREFIX)
+                .flatMap(prefix -> listed(prefix, LISTED).stream())
+                .filter(object -> object.modifiedAtMs() > claimedAtMs)
+                .map(ObjectStat::key)
+                .findFirst();
     }
 
     private static boolean hasHistory(MetadataNode metadata) {
