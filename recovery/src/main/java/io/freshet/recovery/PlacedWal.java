@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
+import io.freshet.broker.server.OwnerObject;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
@@ -53,13 +54,33 @@ record PlacedWal(OpenStore main, int brokerId, long epoch, int version, List<Wal
                         .toList());
     }
 
+    /**
+     * Also counts the withdrawn stores that hold slots of this WAL. A delayed put of a withdrawal can overwrite the placement that admitted
+     * them again, and without the quorum nothing else shows that.
+     */
+    PlacedWal withWithdrawnStores() {
+        if (wasWritable()) {
+            return this;
+        }
+        String clusterId = OwnerObject.read(main.writable()).clusterId().orElseGet(this::clusterId);
+        List<WalPlace> all = new ArrayList<>();
+        for (WalPlace place : places) {
+            WalStoreClient client = place.client();
+            boolean holdsSlots = !place.recorded().isMarked()
+                    && !client.isForeign(clusterId, main)
+                    && !client.request(this::listIn).orElse(List.of()).isEmpty();
+            all.add(holdsSlots ? new WalPlace(new WalStore(place.recorded().uri(), client.mark()), client) : place);
+        }
+        return new PlacedWal(main, brokerId, epoch, version, all);
+    }
+
     List<WalPlace> counting() {
         return places.stream().filter(WalPlace::counts).toList();
     }
 
     /** Whether the owner had enough stores to acknowledge a slot. */
     boolean wasWritable() {
-        return places.stream().filter(place -> place.recorded().isMarked()).count() >= requiredStores();
+        return placement().isWritable();
     }
 
     /** Whether so many stores count that every acknowledged slot must be in one of them. */

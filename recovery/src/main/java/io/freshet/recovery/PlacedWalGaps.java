@@ -125,8 +125,10 @@ final class PlacedWalGaps {
                     + (current.hasUnreachableStore()
                             ? "restore access to the stores (" + current.describeProblems() + "), and then "
                             : "")
-                    + "run bin/freshet storage end-wal " + wal.key(start)
-                    + " --bucket URI --assume-stopped --accept-loss");
+                    + (wal.isExpress()
+                            ? "run bin/freshet storage end-wal " + wal.key(start)
+                                    + " --bucket URI --assume-stopped --accept-loss"
+                            : "try bin/freshet storage fsck --rebuild, which does not need the mirror"));
             return;
         }
         long hole = start;

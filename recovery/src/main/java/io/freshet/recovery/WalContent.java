@@ -90,7 +90,8 @@ final class WalContent {
             return;
         }
         placed.requireOwnStores(name, placement.get(), true);
-        FoundPlacedWal wal = new FoundPlacedWal(placed.of(name, placement.get()), reads, findings);
+        FoundPlacedWal wal =
+                new FoundPlacedWal(placed.of(name, placement.get()).withWithdrawnStores(), reads, findings);
         foundPlaced.add(wal);
         for (SlotCopies slot : wal.slots()) {
             SlotCopies.Copy copy = slot.data();

@@ -75,6 +75,23 @@ class PlacedWalRebuildTest {
     }
 
     @Test
+    void aDelayedWithdrawalHidesNoSlots() throws IOException {
+        wal.delete(4, 8, "c");
+        wal.main.await(WalNotes.writePlacement(
+                wal.main.writable(),
+                1,
+                wal.epoch,
+                wal.state.placement().withMark(0, "").withMark(1, "")));
+
+        Found found = read();
+
+        assertThat(found.findings).isEmpty();
+        assertThat(found.state().sealedEndSlot()).isEqualTo(8);
+        assertThat(found.state().placement().stores())
+                .isEqualTo(wal.state.placement().stores());
+    }
+
+    @Test
     void theNotedEndCounts() throws IOException {
         wal.noteEnd(6);
         assertThat(read().state()).isEqualTo(sealed(0, 6));

@@ -29,9 +29,9 @@ public record WalPlacement(int version, List<WalStore> stores) {
         return stores.isEmpty();
     }
 
-    /** Whether enough stores are marked for an express WAL to acknowledge a slot. */
-    public boolean hasExpressQuorum() {
-        return stores.stream().filter(WalStore::isMarked).count() >= EXPRESS_QUORUM;
+    /** Whether enough of its own stores are marked for the WAL to acknowledge a slot. */
+    public boolean isWritable() {
+        return stores.stream().filter(WalStore::isMarked).count() >= Math.min(stores.size(), EXPRESS_QUORUM);
     }
 
     /** The next version, with a new mark for one store. An empty mark withdraws the store. */

@@ -72,7 +72,7 @@ final class ExpressEnd {
     }
 
     private CompletableFuture<Long> possibleEnd(ExpressListing listing) {
-        if (!wal.placement().hasExpressQuorum()) {
+        if (!wal.placement().isWritable()) {
             // Its owner holds no acknowledged slot, and cannot admit a second store now that it is fenced.
             return CompletableFuture.completedFuture(wal.startSlot());
         }

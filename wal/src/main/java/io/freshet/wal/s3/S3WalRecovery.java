@@ -101,10 +101,10 @@ public final class S3WalRecovery {
                 .thenCompose(content -> source.verifyMark().thenCompose(verified -> seal(wal, content)));
     }
 
-    /** The store is not needed if the owner has uploaded everything and written the end, or an operator has given the store up. */
+    /** The store is not needed if the owner has withdrawn it, or if the end shows that there is nothing to read. */
     private CompletableFuture<Void> sealInOwnStore(WalState wal) {
         return retries.verified(TRIES, () -> WalNotes.readEnd(stores.main(), wal.brokerId(), wal.brokerEpoch()))
-                .thenCompose(end -> end.isPresent() && end.getAsLong() <= wal.startSlot()
+                .thenCompose(end -> !wal.placement().isWritable() || end.orElse(Long.MAX_VALUE) <= wal.startSlot()
                         ? seal(wal, new Content(wal.startSlot(), Map.of(), 0))
                         : sealSingle(wal));
     }

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An express WAL that has no untrimmed slots during an outage withdraws the unavailable stores: their copies stop counting, and then
  * their marks are removed from the placement. With fewer than two marks, the WAL is taken over without its stores. It acknowledges
- * nothing until a second store is admitted, which the quorum rejects once the owner is fenced.
+ * nothing until a second store is admitted, which the quorum rejects once the owner is fenced. An S3 WAL that has never had a slot
+ * withdraws its only store in the same way.
  *
  * <p>Used by the lane only; {@link #statuses()} and {@link #outage()} may be called by any thread.
  */
@@ -52,6 +53,7 @@ final class StoreWatch {
     private Scheduler.@Nullable Cancellable timer;
     private volatile List<StoreStatus> statuses = List.of();
     private volatile boolean isAnyEmptied;
+    private volatile boolean isUsed;
 
     private static final class Watched {
         private final int index;
@@ -110,17 +112,22 @@ final class StoreWatch {
             }
         }
         start();
-        outageTicks = watched.size() > 1 && outage().isPresent() ? outageTicks + 1 : 0;
+        outageTicks = blocksFailover() ? outageTicks + 1 : 0;
         if (!isProbing && isWithdrawalDue()) {
             withdrawIfMainResponds();
         }
+    }
+
+    /** An S3 WAL that is in use keeps its store, because it must resume without the quorum. */
+    private boolean blocksFailover() {
+        return watched.size() > 1 ? outage().isPresent() : lane.nextSlot() == 0 && availableStores() == 0;
     }
 
     private boolean isWithdrawalDue() {
         return outageTicks >= OUTAGE_TICKS_BEFORE_WITHDRAWAL
                 && !isNoting
                 && lane.endLsn() == parts.trimmer().startLsn()
-                && (placement.hasExpressQuorum() || notedVersion < placement.version());
+                && (placement.isWritable() || notedVersion < placement.version());
     }
 
     /** Admitting a store needs the cluster's object store, so a withdrawal during its outage would stop writes until it ends. */
@@ -129,7 +136,7 @@ final class StoreWatch {
         RetryLoop.start(() -> stores.main().stat(ObjectKeys.walPlacementKey(wal.brokerId(), wal.brokerEpoch())))
                 .whenComplete((stat, error) -> parts.slots().tasks().execute(() -> {
                     isProbing = false;
-                    if (error == null && !isStopped() && outage().isPresent() && isWithdrawalDue()) {
+                    if (error == null && !isStopped() && blocksFailover() && isWithdrawalDue()) {
                         withdrawUnavailable();
                     }
                 }));
@@ -235,6 +242,7 @@ final class StoreWatch {
 
     private void publish() {
         List<StoreStatus> before = statuses;
+        isUsed = lane.nextSlot() > 0;
         isAnyEmptied = watched.stream().anyMatch(store -> !store.target.isAdmitted());
         statuses = watched.stream()
                 .map(store ->
@@ -279,7 +287,7 @@ final class StoreWatch {
     Optional<FreshetException> outage() {
         if (watched.size() == 1) {
             StoreStatus store = statuses.get(0);
-            return isAnyEmptied && !store.isAvailable()
+            return isUsed && isAnyEmptied && !store.isAvailable()
                     ? Optional.of(new FreshetException(
                             ErrorKind.UNAVAILABLE,
                             "The WAL store " + store.uri() + " is unavailable: " + store.problem()))

@@ -303,6 +303,40 @@ class ExpressWalTest {
     }
 
     @Test
+    void anUnusedS3WalIsTakenOverWithoutItsOwnStore() {
+        S3Wal wal = runtime.await(cluster.start(URIS.subList(0, 1)));
+        set(0, DOWN);
+        runtime.advance(10_000);
+        assertThat(wal.outage()).isEmpty();
+
+        cluster.quorum.network = (op, key) -> op.equals("place") ? DOWN.next(op, key) : UP.next(op, key);
+        runtime.await(cluster.takeOver(List.of()));
+        set(0, UP);
+        SimEntry entry = append(wal);
+        runtime.advance(10_000);
+
+        assertThat(cluster.wal().sealedEndSlot()).isZero();
+        assertThat(entry.lsn).isNotDone();
+        assertThat(wal.checkFence(0, 0)).isCompletedWithValue(false);
+    }
+
+    @Test
+    void anS3WalAdmitsItsWithdrawnStoreAgain() {
+        S3Wal wal = runtime.await(cluster.start(URIS.subList(0, 1)));
+        set(0, DOWN);
+        runtime.advance(10_000);
+        SimEntry entry = append(wal);
+        runtime.advance(3_000);
+        assertThat(wal.outage()).isPresent();
+
+        set(0, UP);
+        runtime.advance(3_000);
+        assertThat(entry.isDurable()).isTrue();
+        runtime.await(cluster.takeOver(URIS));
+        assertThat(cluster.wal().sealedEndSlot()).isEqualTo(1);
+    }
+
+    @Test
     void rejectsTheSameStoreTwice() {
         assertThatThrownBy(() -> runtime.await(cluster.start(List.of("sim://a", "sim://b", "sim://a"))))
                 .hasMessageContaining("it is the same store as sim://a");
