@@ -45,6 +45,8 @@ final class ConnectionQueue {
     private final HttpProtocol protocol;
     private final EventExecutor eventLoop;
     private final Deque<Arrival> waiting = new ArrayDeque<>();
+    /** TLS hides the request, so these are recognized by their addresses. Their handshakes go first. */
+    private final Deque<Arrival> likelyProbes = new ArrayDeque<>();
     /** Connections that have sent nothing for a while, oldest first. */
     private final Set<Arrival> silent = new LinkedHashSet<>();
 
@@ -75,7 +77,7 @@ final class ConnectionQueue {
         channel.pipeline().addLast(arrival.reader);
         channel.closeFuture().addListener(closed -> {
             arrival.leave();
-            if (arrival.firstBytes != null && waiting.remove(arrival)) {
+            if (arrival.firstBytes != null && (likelyProbes.remove(arrival) || waiting.remove(arrival))) {
                 waitingCount.decrementAndGet();
             }
             openCount.decrementAndGet();
@@ -120,7 +122,13 @@ final class ConnectionQueue {
             oldest.leave();
             oldest.channel.close();
         }
-        while (!waiting.isEmpty() && canActivate() && connections.makeRoom()) {
+        while (!likelyProbes.isEmpty()
+                && !protocol.isBacklogged()
+                && (connections.hasRoomForProbe() || connections.makeRoom())) {
+            waitingCount.decrementAndGet();
+            likelyProbes.removeFirst().activate();
+        }
+        while (likelyProbes.isEmpty() && !waiting.isEmpty() && canActivate() && connections.makeRoom()) {
             // Both ends take turns, so that a probe that was not recognized does not wait for the whole burst before
             // it.
             Arrival next = isNewestNext ? waiting.removeLast() : waiting.removeFirst();
@@ -193,7 +201,10 @@ final class ConnectionQueue {
                 isOverdue = true;
                 wake();
             });
-            waiting.add(this);
+            boolean isLikelyProbe = protocol.isEncrypted()
+                    && connections.isFromProber(channel)
+                    && likelyProbes.size() < Connections.RESERVED_FOR_PROBES;
+            (isLikelyProbe ? likelyProbes : waiting).add(this);
             waitingCount.incrementAndGet();
             wake();
         }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.console;
 
+import io.netty.channel.Channel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -17,12 +20,16 @@ final class Connections {
     /** In addition to the limit. */
     static final int RESERVED_FOR_PROBES = 32;
 
+    private static final int MAX_PROBERS = 1024;
+
     private final int maxCount;
     private final Set<HttpConnection> active = new HashSet<>();
     private final Set<HttpConnection> persistent = new HashSet<>();
     private final Set<HttpConnection> inFirstRequest = new HashSet<>();
     /** Not persistent, and waiting for their clients; oldest first. */
     private final Set<HttpConnection> slow = new LinkedHashSet<>();
+    /** The addresses whose latest request was a probe; least recent first. */
+    private final Set<InetAddress> probers = new LinkedHashSet<>();
 
     private final AtomicLong rejectedCount = new AtomicLong();
     private Runnable onRoom = () -> {};
@@ -46,6 +53,20 @@ final class Connections {
 
     boolean hasRoomForProbe() {
         return active.size() < maxCount + RESERVED_FOR_PROBES;
+    }
+
+    void recordRequest(Channel channel, boolean isProbe) {
+        if (channel.remoteAddress() instanceof InetSocketAddress client) {
+            probers.remove(client.getAddress());
+            if (isProbe && probers.add(client.getAddress()) && probers.size() > MAX_PROBERS) {
+                probers.remove(probers.iterator().next());
+            }
+        }
+    }
+
+    /** Whether the latest request from the address of {@code channel} was a probe. */
+    boolean isFromProber(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress client && probers.contains(client.getAddress());
     }
 
     boolean hasRoomForRequest() {

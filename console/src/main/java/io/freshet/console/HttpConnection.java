@@ -160,7 +160,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private CompletionStage<Passage> admit() {
-        Optional<WebReply> refusal = head.route().options().isProbe() ? Optional.empty() : refusal();
+        boolean isProbe = head.route().options().isProbe();
+        shared.connections.recordRequest(context().channel(), isProbe);
+        Optional<WebReply> refusal = isProbe ? Optional.empty() : refusal();
         return refusal.isPresent()
                 ? CompletableFuture.completedFuture(new Passage(head.request(), refusal.get()))
                 : head.route().gate().admit(head.request());

@@ -9,12 +9,16 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.DefaultChannelId;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,10 +66,19 @@ class OverloadTest {
     }
 
     private EmbeddedChannel connect(String text) {
-        EmbeddedChannel client = new EmbeddedChannel(listener, DefaultChannelId.newInstance(), true, false);
+        return connect(queue, "127.0.0.1", text);
+    }
+
+    private EmbeddedChannel connect(ConnectionQueue target, String address, String text) {
+        EmbeddedChannel client = new EmbeddedChannel(listener, DefaultChannelId.newInstance(), true, false) {
+            @Override
+            protected SocketAddress remoteAddress0() {
+                return new InetSocketAddress(address, 1);
+            }
+        };
         client.freezeTime();
         clients.add(client);
-        queue.add(client);
+        target.add(client);
         return send(client, text);
     }
 
@@ -114,6 +127,31 @@ class OverloadTest {
         pass(0);
         assertThat(burst).allSatisfy(client -> assertThat(received(client)).startsWith(OK));
         assertThat(connections.rejectedCount()).isZero();
+    }
+
+    @Test
+    void theHandshakeOfAnAddressWhoseLatestRequestWasAProbeGoesFirst() throws Exception {
+        String probe = "GET /livez HTTP/1.1\r\n\r\n";
+        connect(queue, "127.0.0.2", probe).close();
+        send(connect(probe), GET).close();
+        SSLContext context = SSLContext.getDefault();
+        List<String> handshakes = new ArrayList<>();
+        WebTls tls = (client, port) -> {
+            handshakes.add(client.getHostAddress());
+            SSLEngine engine = context.createSSLEngine();
+            engine.setUseClientMode(false);
+            return engine;
+        };
+        ConnectionQueue encrypted = new ConnectionQueue(
+                MAX_OPEN, connections, routes, new HttpProtocol(shared, tls, Runnable::run), listener.eventLoop());
+
+        String startOfHandshake = "\026";
+        for (int i = 0; i <= 50; i++) {
+            connect(encrypted, i == 25 ? "127.0.0.2" : "127.0.0.1", startOfHandshake);
+        }
+
+        assertThat(handshakes).hasSize(MAX_ACTIVE + 1).endsWith("127.0.0.2");
+        assertThat(encrypted.waitingCount()).isEqualTo(50 - MAX_ACTIVE);
     }
 
     @Test
