@@ -89,7 +89,7 @@ final class KeyCheck {
                 continue;
             }
             if (ofListener.matches()) {
-                checkOfListener(key, ofListener, known, complaints, notes);
+                checkOfListener(key, ofListener, known, complaints, notes, foreign);
                 continue;
             }
             Optional<String> former = FormerKeys.advice(key);
@@ -137,7 +137,7 @@ final class KeyCheck {
                 || isOwn(key)
                 || FormerKeys.advice(name).isPresent()
                 || StrayKeys.isStray(name, Set.of())
-                || SecurityKeys.hasPlugin(values)) {
+                || SecurityKeys.mayBelongToPlugin(name, values)) {
             return Optional.empty();
         }
         String prefix = key.substring(0, key.length() - name.length());
@@ -158,22 +158,31 @@ final class KeyCheck {
 
     /** Checks a key with a listener's prefix. One that resembles no known key may belong to a plugin. */
     private static void checkOfListener(
-            String key, Matcher parts, Set<String> known, List<String> complaints, List<String> notes) {
+            String key,
+            Matcher parts,
+            Set<String> known,
+            List<String> complaints,
+            List<String> notes,
+            List<String> foreign) {
         String listener = parts.group(1);
         String name = parts.group(2);
         if (!listener.equals(listener.toLowerCase(Locale.ROOT))) {
             complaints.add("'" + key + "' would be ignored; write the listener name in lowercase: '"
                     + listener.toLowerCase(Locale.ROOT) + "'");
         } else if (!known.contains(name)) {
-            nearest(name, known).ifPresent(near -> {
-                String message = "'" + key + "' does not end in a known configuration key; did you mean '"
-                        + key.substring(0, parts.start(2)) + near + "'?";
-                if (isCritical(near) && !StrayKeys.isStray(name, Set.of())) {
-                    complaints.add(message);
-                } else {
-                    notes.add(message + " It is ignored.");
-                }
-            });
+            nearest(name, known)
+                    .ifPresentOrElse(
+                            near -> {
+                                String message =
+                                        "'" + key + "' does not end in a known configuration key; did you mean '"
+                                                + key.substring(0, parts.start(2)) + near + "'?";
+                                if (isCritical(near) && !StrayKeys.isStray(name, Set.of())) {
+                                    complaints.add(message);
+                                } else {
+                                    notes.add(message + " It is ignored.");
+                                }
+                            },
+                            () -> foreign.add(key));
         }
     }
 

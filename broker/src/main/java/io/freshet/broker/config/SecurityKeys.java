@@ -30,6 +30,15 @@ final class SecurityKeys {
             "(listener\\.name\\..+\\.)?(sasl|ssl|principal|group)\\.(.+\\.)?(class|assignors)|security\\.providers");
     private static final Pattern PLUGIN_CLASS = Pattern.compile("(^|,)\\s*+(?!org\\.apache\\.kafka\\.)\\w+\\.");
 
+    /** Keys that would turn on what the server itself enforces: authorization, client certificates and the protocols of listeners. */
+    private static final Pattern ENFORCED_BY_SERVER = Pattern.compile(
+            String.join(
+                    "|",
+                    "(?<![a-z])(acls?|authorizer|rbac|super.?users?)(?![a-z])",
+                    "(ssl|tls).client.auth(entication)?$",
+                    "^((enabled?|required?|client|m?tls|ssl|sasl|security|auth[a-z]*|cert[a-z]*)([._-]|$))++$"),
+            Pattern.CASE_INSENSITIVE);
+
     private static final String JAAS = "listener.name.NAME.plain.sasl.jaas.config";
     /** What to set instead of the variables of Bitnami's image. */
     private static final List<Map.Entry<String, String>> REPLACEMENTS = List.of(
@@ -49,11 +58,12 @@ final class SecurityKeys {
         return SECURITY_WORD.matcher(key).find() && !HARMLESS.matcher(key).matches();
     }
 
-    /** Whether the node loads a class of another project, which can read any key. */
-    static boolean hasPlugin(Map<String, String> values) {
-        return values.entrySet().stream()
-                .anyMatch(entry -> PLUGIN_KEY.matcher(entry.getKey()).matches()
-                        && PLUGIN_CLASS.matcher(entry.getValue()).find());
+    /** Whether the node loads a class of another project, and {@code key} may be meant for it. Plugins do not declare their keys. */
+    static boolean mayBelongToPlugin(String key, Map<String, String> values) {
+        return !ENFORCED_BY_SERVER.matcher(key).find()
+                && values.entrySet().stream()
+                        .anyMatch(entry -> PLUGIN_KEY.matcher(entry.getKey()).matches()
+                                && PLUGIN_CLASS.matcher(entry.getValue()).find());
     }
 
     /** What to set instead of {@code key}, if it is a security setting of a container image. */

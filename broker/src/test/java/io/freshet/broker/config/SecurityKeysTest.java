@@ -64,8 +64,34 @@ class SecurityKeysTest {
         assertThat(ServerConfig.of(values).notes()).singleElement().asString().contains("client.users");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "enable.acls",
+                "require_mTLS",
+                "tls.enabled",
+                "partners.ssl.client.auth",
+                "confluent.authorizer.access.rule.providers",
+                "listener.name.partners.require.certificates"
+            })
+    void aPluginDoesNotExemptWhatTheServerEnforces(String key) {
+        values.put("listener.name.partners.plain.sasl.server.callback.handler.class", "com.example.LdapHandler");
+        values.put(key, "true");
+
+        assertThatThrownBy(() -> ServerConfig.of(values)).hasMessageContaining("'" + key + "' ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ldap.tls.enabled", "oauth.client.auth.method", "listener.name.partners.ldap.bind.user"})
+    void aKeyThatAPluginMayReadCausesAWarning(String key) {
+        values.put("listener.name.partners.plain.sasl.server.callback.handler.class", "com.example.LdapHandler");
+        values.put(key, "true");
+
+        assertThat(ServerConfig.of(values).notes()).singleElement().asString().contains(key);
+    }
+
     @Test
-    void aPluginMayReadAnyKeyButThoseOfAnImage() {
+    void aPluginMayReadItsOwnKeysButNotThoseOfAnImage() {
         String handler = "listener.name.partners.plain.sasl.server.callback.handler.class";
         values.put("ldap.bind.password", "secret");
         values.put(handler, "org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler");
