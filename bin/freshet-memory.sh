@@ -162,7 +162,7 @@ freshet_memory_opts() {
 }
 
 # Sets NODE_MEMORY_OPTS to KAFKA_HEAP_OPTS and a direct memory limit, unless the user has set one. The limit is that of a node without
-# the variable, but not less than the JVM's own default, which is the size of the heap.
+# the variable, but not less than the JVM's own default, which is the size of the heap. Under a memory limit, a larger heap reduces it.
 freshet_direct_memory_opts() {
   NODE_MEMORY_OPTS=
   local role least heap direct=3072 writer option given=0 sizing=()
@@ -185,9 +185,9 @@ freshet_direct_memory_opts() {
   fi
   if freshet_is_limited; then
     freshet_sizes "$@"
+    [ "$given" -le "$heap" ] || direct=$((direct + heap - given))
     if [ $role = broker ] && ! freshet_fits $((given > direct ? given : direct)) "$@"; then
-      freshet_say WARN "freshet: the memory limit is $NODE_MEMORY_LIMIT MiB, but the block WAL or the configured caches need more. The node may be killed under load; raise the limit, or add -XX:MaxDirectMemorySize to KAFKA_HEAP_OPTS"
-      direct=3072
+      freshet_say WARN "freshet: the memory limit is $NODE_MEMORY_LIMIT MiB, but the block WAL or the configured caches need more. The node may run out of direct memory; raise the limit, reduce the caches, or add -XX:MaxDirectMemorySize to KAFKA_HEAP_OPTS"
     fi
   fi
   [ "$direct" -le "$given" ] || NODE_MEMORY_OPTS="$KAFKA_HEAP_OPTS -XX:MaxDirectMemorySize=${direct}m"

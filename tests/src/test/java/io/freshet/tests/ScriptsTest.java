@@ -129,6 +129,7 @@ class ScriptsTest {
         "none, -Xmx512m -XX:MaxDirectMemorySize=1g, 1g",
         "none, -Xmx8G, ''",
         "4Gi, -Xmx1024M, 1792m",
+        "4Gi, -Xmx1280M, 1536m",
         "1Gi, -Xmx268435456, 331m",
         "1Gi, -Xmx512m, ''",
         "512Mi, -Xmx128m, ''"
@@ -141,6 +142,15 @@ class ScriptsTest {
         assertThat(options)
                 .filteredOn(word -> word.startsWith("-XX:MaxDirectMemorySize="))
                 .isEqualTo(direct.isEmpty() ? List.of() : List.of("-XX:MaxDirectMemorySize=" + direct));
+    }
+
+    @Test
+    void oversizedCachesDoNotRaiseTheDirectMemoryAboveTheLimit() throws Exception {
+        Map<String, String> environment = Map.of("FRESHET_MEMORY_LIMIT", "1Gi", "KAFKA_HEAP_OPTS", "-Xmx256m");
+
+        assertThat(run(environment, "freshet", "server", "--override", "cache.block.bytes=2147483648"))
+                .contains("-XX:MaxDirectMemorySize=331m")
+                .anyMatch(line -> line.contains("the configured caches need more"));
     }
 
     @Test
