@@ -47,6 +47,8 @@ final class CostText {
         if (report.measuredSeconds() < HOUR_SECONDS) {
             lines.add("The measurement period is short: check again after an hour of typical traffic");
         }
+        lines.add(
+                "Not included: machines, disks, and noncurrent versions, which can be a large part of a versioned bucket's bill");
         lines.add("");
         lines.addAll(topics(report, top).takeLines());
         ZoneReport zones = report.zones();

@@ -46,6 +46,7 @@ class CostTextTest {
                 .containsExactly(
                         "245.50 USD per month, estimated from 2 h of usage and the prices of the list of a test",
                         "Object store requests in that period: 12,345 write, 678 read, 90 free",
+                        "Not included: machines, disks, and noncurrent versions, which can be a large part of a versioned bucket's bill",
                         "",
                         "topic        a month  storage  requests  old reads  zones",
                         "orders        186.50   130.00     56.50       0.00   0.00",

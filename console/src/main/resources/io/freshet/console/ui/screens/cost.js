@@ -91,7 +91,7 @@ function Express({ express, amount, currency }) {
 
 export function Cost() {
   const from = useData("cost", 30);
-  return html`<${Page} title="Cost" lead="Monthly cost of object storage and cross-zone traffic, projected from the measured period. Machines and disks are not included."><${Loaded} from=${from}>${(report) => {
+  return html`<${Page} title="Cost" lead="Monthly cost of object storage and cross-zone traffic, projected from the measured period. Machines, disks and the noncurrent versions of a versioned bucket are not included."><${Loaded} from=${from}>${(report) => {
     const amount = money(report.currency);
     return html`
       ${report.measuredSeconds < HOUR_SECONDS && html`<p class="notice note">This estimate is based on only ${duration(report.measuredSeconds * 1000)} of measurements. Wait for an hour of typical traffic before you rely on it.</p>`}
