@@ -52,6 +52,10 @@ count 2 '{name: data, emptyDir: {"sizeLimit":"20Gi"}}'
 count 2 '^        - {"image":"example","name":"sidecar"'
 count 2 '^      initContainers: \[{"image":"example","name":"init"'
 
+# The values of 0.3.0 keep their traffic policy, on which host ACLs and firewall rules can depend.
+render "${least[@]}" --set external.enabled=true,external.domain=example.com,external.allowUnauthenticated=true,external.allowUnencrypted=true
+count 0 externalTrafficPolicy
+
 render "${all[@]}" --set external.type=ClusterIP
 count 0 'externalTrafficPolicy\|loadBalancer\|nodePort'
 
@@ -69,7 +73,7 @@ has 'EXTERNAL://host:30203'
 
 # "helm upgrade --reuse-values" from 0.3.0 lacks the newer values.
 render "${node_ports[@]}" --set external.firstNodePort=null,external.externalTrafficPolicy=null,controllers.emptyDirs=null
-count 7 '^  externalTrafficPolicy: Local'
+count 0 externalTrafficPolicy
 has 'nodePort: 30101}'
 
 # All charts of an umbrella release share the instance label.
@@ -92,6 +96,9 @@ rejects 'would not be encrypted' "${all[@]}" --set tls.existingSecret=
 rejects 'has the key freshet-broker-0' "${all[@]}" --set external.annotationsByName.freshet-broker-0.a=b
 rejects 'does not restrict node ports' "${all[@]}" --set external.type=NodePort
 rejects 'at most 100 brokers' "${node_ports[@]}" --set autoscaling.maxReplicas=101
+render "${node_ports[@]}" --set external.firstNodePort=32564
+rejects 'node ports up to 32768' "${node_ports[@]}" --set external.firstNodePort=32565
+rejects 'the maximum is 32767' "${node_ports[@]}" --set 'zones.pools[1].firstId=28000'
 rejects 'name of a Service' "${least[@]}" --set-string fullnameOverride=on
 rejects 'must not exceed' "${all[@]}" --set autoscaling.minReplicas=4
 rejects 'its own firstId' "${all[@]}" --set 'zones.pools[1].firstId=1000'

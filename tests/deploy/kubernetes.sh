@@ -27,7 +27,7 @@ step_up() {
 step_dry-run() {
   k label namespace default --overwrite pod-security.kubernetes.io/warn=restricted >/dev/null
   local count
-  count=$(h template dry "$chart" --values "$parts/all-options.yaml" --set monitoring.serviceMonitor.enabled=false,monitoring.alerts.enabled=false \
+  count=$(h template "$release" "$chart" --values "$parts/all-options.yaml" --set monitoring.serviceMonitor.enabled=false,monitoring.alerts.enabled=false \
     | k apply --dry-run=server --validate=strict --warnings-as-errors -f - | wc -l)
   echo "dry-run: the API server accepts the $count objects of all-options.yaml"
 }

@@ -134,8 +134,8 @@ external:
   port: 9094
   # With NodePort, the port of the bootstrap Service. Broker N of a pool has firstNodePort + firstId / 10 + 1 + N; without pools, firstId is 0.
   firstNodePort: 30000
-  # Local preserves the clients' addresses, and sends traffic only to the broker's node. Cluster does neither.
-  externalTrafficPolicy: Local
+  # Local preserves the clients' addresses, and sends traffic only to the broker's node. Cluster, the default of Kubernetes, does neither.
+  externalTrafficPolicy: ""
   loadBalancerClass: ""
   annotations: {}
   # Further annotations for one Service, by its name without -ext.

@@ -14,6 +14,7 @@ external:
   enabled: true
   domain: kafka.example.com
   loadBalancerSourceRanges: [192.0.2.0/24]
+  externalTrafficPolicy: Local
   loadBalancerClass: example.com/nlb
   annotations: {example.com/subnet: any}
   annotationsByName: {freshet-broker-b-1: {example.com/subnet: b}}

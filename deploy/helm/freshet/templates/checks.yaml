@@ -66,6 +66,10 @@
 {{- if gt (int .limit) 100 }}
 {{- fail "With external.type=NodePort, a pool can have at most 100 brokers. Add pools, or use another type." }}
 {{- end }}
+{{- $lastPort := add .nodePort .limit -1 }}
+{{- if gt $lastPort 32767 }}
+{{- fail (printf "%s needs node ports up to %d, but the maximum is 32767. Lower external.firstNodePort or the pool's firstId." .name $lastPort) }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -20,8 +20,8 @@ metadata:
   annotations: {{ merge (dict) (dig "annotationsByName" $name dict $external) (dict "external-dns.alpha.kubernetes.io/hostname" (printf "%s.%s" $name $external.domain)) $external.annotations | toJson }}
 spec:
   type: {{ $external.type }}
-  {{- if ne $external.type "ClusterIP" }}
-  externalTrafficPolicy: {{ $external.externalTrafficPolicy | default "Local" }}
+  {{- if and (ne $external.type "ClusterIP") $external.externalTrafficPolicy }}
+  externalTrafficPolicy: {{ $external.externalTrafficPolicy }}
   {{- end }}
   {{- if and (eq $external.type "LoadBalancer") $external.loadBalancerClass }}
   loadBalancerClass: {{ quote $external.loadBalancerClass }}
