@@ -9,17 +9,21 @@ import io.freshet.broker.api.RequestTimeouts;
 import io.freshet.broker.api.Rights;
 import io.freshet.broker.produce.ProducePart;
 import io.freshet.broker.zones.map.Routes;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.common.runtime.Clock;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -46,13 +50,35 @@ public final class ProduceRelay implements RequestHandler {
     private final BiConsumer<Integer, Integer> onRelayed;
     private final RequestHandler ordinary;
     private final AcksZeroRequests acksZero;
-    /** By connection ID and owner. Only a connection's event loop uses its inner map. */
-    private final Map<String, Map<Integer, Path>> paths = new ConcurrentHashMap<>();
+    /** By connection ID. */
+    private final Map<String, Paths> paths = new ConcurrentHashMap<>();
 
-    /** The messages of one connection for one owner. A failure affects no other path. */
-    private record Path(RelayConnection connection, AtomicInteger inFlight) {
+    /**
+     * The paths of one connection.
+     *
+     * @param byOwner used only by the connection's event loop
+     * @param shared completes when the connection carries batches for a second leader
+     */
+    private record Paths(Map<Integer, Path> byOwner, CompletableFuture<Void> shared) {}
+
+    /**
+     * The messages of one connection for one owner. A failure affects no other path.
+     *
+     * @param awaited the results that the client is waiting for, oldest first
+     */
+    private record Path(
+            RelayConnection connection, AtomicInteger inFlight, Deque<CompletableFuture<ByteBuffer>> awaited) {
         Path() {
-            this(new RelayConnection(), new AtomicInteger());
+            this(new RelayConnection(), new AtomicInteger(), new ConcurrentLinkedDeque<>());
+        }
+
+        /** Fails all results, newest first. If a later batch succeeded, the retry of an earlier one would be the last in the log. */
+        void timeOut(int ownerId, long timeoutMs) {
+            FreshetException error = new FreshetException(
+                    ErrorKind.INDETERMINATE,
+                    "Broker " + ownerId + " did not acknowledge relayed records within " + timeoutMs
+                            + " ms. They may still be appended; retry");
+            awaited.descendingIterator().forEachRemaining(result -> result.completeExceptionally(error));
         }
 
         /** A message has failed, and others have no result yet. */
@@ -109,16 +135,20 @@ public final class ProduceRelay implements RequestHandler {
             return;
         }
         KafkaRequest request = acksZero.keepingConnection(received);
-        Map<Integer, Path> known = paths.getOrDefault(request.connectionId(), Map.of());
+        Paths known = paths.get(request.connectionId());
         ProduceSplit split = ProduceSplit.of(request, topics, rights, ownerId -> {
-            Path path = known.get(ownerId);
+            Path path = known == null ? null : known.byOwner.get(ownerId);
             return path == null || !path.isDraining();
         });
         if (split == null) {
+            if (known != null) {
+                known.shared.complete(null);
+            }
             ordinary.handle(request);
             return;
         }
-        Map<Integer, Path> byOwner = pathsOf(request);
+        Paths ofConnection = known == null ? register(request) : known;
+        Map<Integer, Path> byOwner = ofConnection.byOwner;
         for (Map.Entry<Integer, ProduceRequestData> part : split.byOwner().entrySet()) {
             Path path = byOwner.get(part.getKey());
             if (path != null && !path.hasEnded()) {
@@ -132,7 +162,10 @@ public final class ProduceRelay implements RequestHandler {
             }
             byOwner.put(part.getKey(), new Path());
         }
-        serve(request, split, byOwner);
+        if (split.local() != null || byOwner.size() > 1) {
+            ofConnection.shared.complete(null);
+        }
+        serve(request, split, ofConnection);
     }
 
     /** The ordinary handler makes a producer with a zone wait for its first batch, which may be at a relay. */
@@ -147,25 +180,22 @@ public final class ProduceRelay implements RequestHandler {
                 };
     }
 
-    private Map<Integer, Path> pathsOf(KafkaRequest request) {
+    private Paths register(KafkaRequest request) {
         String connectionId = request.connectionId();
-        Map<Integer, Path> byOwner = paths.get(connectionId);
-        if (byOwner == null) {
-            byOwner = new HashMap<>();
-            paths.put(connectionId, byOwner);
-            request.whenDisconnected(() -> paths.remove(connectionId));
-        }
-        return byOwner;
+        Paths created = new Paths(new HashMap<>(), new CompletableFuture<>());
+        paths.put(connectionId, created);
+        request.whenDisconnected(() -> paths.remove(connectionId));
+        return created;
     }
 
-    private void serve(KafkaRequest request, ProduceSplit split, Map<Integer, Path> byOwner) {
+    private void serve(KafkaRequest request, ProduceSplit split, Paths ofConnection) {
         List<CompletableFuture<ProduceResponseData>> relayed = new ArrayList<>();
         int shares = split.byOwner().size();
         CompletableFuture<Void> allEnded = new CompletableFuture<>();
         try {
             split.byOwner()
-                    .forEach((ownerId, data) -> relayed.add(
-                            send(request, requireNonNull(byOwner.get(ownerId)), ownerId, data, shares, allEnded)));
+                    .forEach((ownerId, data) ->
+                            relayed.add(send(request, ofConnection, ownerId, data, shares, allEnded)));
         } finally {
             CompletableFuture.allOf(relayed.toArray(CompletableFuture<?>[]::new))
                     .whenComplete((none, error) -> allEnded.complete(null));
@@ -193,7 +223,7 @@ public final class ProduceRelay implements RequestHandler {
     /** Never fails. */
     private CompletableFuture<ProduceResponseData> send(
             KafkaRequest request,
-            Path path,
+            Paths ofConnection,
             int ownerId,
             ProduceRequestData data,
             int shares,
@@ -201,11 +231,24 @@ public final class ProduceRelay implements RequestHandler {
         short version = request.header().apiVersion();
         RelayMessage message = RelayedRequest.encode(request, data, brokerId, shares);
         onRelayed.accept(ownerId, message.recordBytes());
+        Path path = requireNonNull(ofConnection.byOwner.get(ownerId));
         path.inFlight.incrementAndGet();
         CompletableFuture<ByteBuffer> result = relay.send(path.connection, ownerId, message, allEnded)
                 .whenComplete((bytes, error) -> path.inFlight.decrementAndGet());
         message.release();
-        return relay.within(timeoutMs(request, data), ownerId, result)
+        CompletableFuture<ByteBuffer> awaited = result.copy();
+        path.awaited.add(awaited);
+        long timeoutMs = timeoutMs(request, data);
+        // A timeout causes duplicates, so it applies only if it protects the batches of other leaders.
+        relay.ifLate(
+                timeoutMs,
+                awaited,
+                () -> ofConnection.shared.thenRun(() -> {
+                    if (!awaited.isDone()) {
+                        path.timeOut(ownerId, timeoutMs);
+                    }
+                }));
+        return awaited.whenComplete((bytes, error) -> path.awaited.remove(awaited))
                 .thenApply(bytes -> RelayedResponses.decode(data, bytes, version))
                 .exceptionally(error -> RelayedResponses.failure(data, error));
     }

@@ -96,18 +96,10 @@ public final class Relay {
         return result;
     }
 
-    /** A copy of a message's result that fails with INDETERMINATE after a timeout. The message keeps its place in the order. */
-    CompletableFuture<ByteBuffer> within(long timeoutMs, int ownerId, CompletableFuture<ByteBuffer> result) {
-        CompletableFuture<ByteBuffer> limited = result.copy();
-        Scheduler.Cancellable timeout = parts.scheduler()
-                .schedule(
-                        timeoutMs,
-                        () -> limited.completeExceptionally(new FreshetException(
-                                ErrorKind.INDETERMINATE,
-                                "Broker " + ownerId + " did not acknowledge the relayed records within " + timeoutMs
-                                        + " ms. They may still be appended; retry")));
+    /** Runs {@code action} if a message has no result after a timeout. The message keeps its place in the order. */
+    void ifLate(long timeoutMs, CompletableFuture<ByteBuffer> result, Runnable action) {
+        Scheduler.Cancellable timeout = parts.scheduler().schedule(timeoutMs, action);
         result.whenComplete((bytes, error) -> timeout.cancel());
-        return limited;
     }
 
     /** Whether the clients of an owner should pause, so that their messages are not rejected. */

@@ -313,10 +313,41 @@ class ProduceRelayTest implements ProduceSplit.Topics, Rights {
     @Test
     void aSlowAppendWithAcksOneOutlastsTheTimeoutThatOtherClientsSend() {
         timeoutMs = 10_000;
-        FakeRequest request = send(1, Map.of(0, PartitionFixture.plain(1)));
+        FakeRequest request = send(1, Map.of(0, PartitionFixture.plain(1), 1, PartitionFixture.plain(1)));
+        relaysLog.durable(1);
         world.advance(20_000);
         appendAtOwner(1);
-        assertThat(results(request)).containsExactly("0 NONE 0");
+        assertThat(results(request)).containsExactly("0 NONE 0", "1 NONE 0");
+    }
+
+    @Test
+    void aStalledAppendTimesOutOnlyIfTheConnectionAlsoServesAnotherLeader() {
+        FakeRequest alone = send(1, Map.of(0, PartitionFixture.plain(1)));
+        world.advance(50_000);
+        appendAtOwner(1);
+        assertThat(results(alone)).containsExactly("0 NONE 0");
+
+        FakeRequest blocking = send(1, Map.of(0, PartitionFixture.plain(1)));
+        world.advance(50_000);
+        send(1, Map.of(1, PartitionFixture.plain(1)));
+        relaysLog.durable(1);
+        assertThat(results(blocking)).containsExactly("0 REQUEST_TIMED_OUT -1");
+        appendAtOwner(1);
+    }
+
+    @Test
+    void laterBatchesTimeOutWithAStalledOneSoThatAllAreRetriedInOrder() {
+        FakeRequest first = send(1, Map.of(0, PartitionFixture.plain(1)));
+        world.advance(20_000);
+        FakeRequest second = send(1, Map.of(0, PartitionFixture.plain(1), 1, PartitionFixture.plain(1)));
+        relaysLog.durable(1);
+        world.advance(8_000);
+        FakeRequest retry = send(1, Map.of(0, PartitionFixture.plain(1)));
+        appendAtOwner(3);
+        world.advance(1_000);
+        assertThat(results(first)).containsExactly("0 REQUEST_TIMED_OUT -1");
+        assertThat(results(second)).containsExactly("0 REQUEST_TIMED_OUT -1", "1 NONE 0");
+        assertThat(results(retry)).containsExactly("0 NONE 2");
     }
 
     private void appendAtOwner(int batches) {
