@@ -3,9 +3,7 @@ package io.freshet.broker.table;
 
 import io.freshet.broker.config.TableKeys;
 import io.freshet.broker.feature.FeatureContext;
-import io.freshet.common.FreshetException;
 import io.freshet.common.registry.SchemaUsers;
-import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Waiting;
 import io.freshet.common.table.TopicTable;
 import io.freshet.metadata.MetadataNode;
@@ -16,54 +14,42 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataImage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Protects tables and schema policies from changes in the built-in registry. Thread-safe. */
 final class TableSchemaUsers implements SchemaUsers {
-    private static final Logger LOG = LoggerFactory.getLogger(TableSchemaUsers.class);
-
     /** Less than the 10 seconds after which the registry fails the request. */
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private final MetadataNode metadata;
     private final TableTopics tables;
     private final LazyTableService service;
-    private final Clock clock;
+    private final TableChecks checks;
 
     TableSchemaUsers(FeatureContext context, TableTopics tables, LazyTableService service) {
         this.metadata = context.metadata();
-        this.clock = context.services().clock();
+        this.checks = new TableChecks(context.services().clock(), TIMEOUT);
         this.tables = tables;
         this.service = service;
     }
 
-    /** A table that cannot be read in time rejects nothing, so that producers do not depend on the table catalog. */
     @Override
     public Optional<String> rejection(String qualified, String type, String text, Map<String, String> references) {
         String subject = TopicSubjects.unqualified(qualified);
-        long deadlineNanos = clock.nanoTime() + TIMEOUT.toNanos();
-        for (TopicTable table : tables.all()) {
-            TopicSubjects subjects = new TopicSubjects(table.topic(), table.settings());
-            boolean isKey = subjects.isOfTableKeys(subject);
-            long leftNanos = deadlineNanos - clock.nanoTime();
-            if (leftNanos <= 0 || (!isKey && !subjects.isOfValues(subject))) {
-                continue;
-            }
-            try {
-                Optional<String> reason = Waiting.on(
-                        "Reading the table",
-                        Duration.ofNanos(leftNanos),
-                        service.ask(running -> running.rejection(table, isKey, type, text, references)));
-                if (reason.isPresent()) {
-                    return Optional.of("The table " + table.tableName() + " of topic " + table.topic()
-                            + " cannot take records of this schema. " + reason.get());
-                }
-            } catch (FreshetException e) {
-                LOG.warn("A schema for topic {} was not checked against its table: {}", table.topic(), e.getMessage());
-            }
-        }
-        return Optional.empty();
+        List<TopicTable> users = tables.all().stream()
+                .filter(table -> subjectsOf(table).isOfTableKeys(subject)
+                        || subjectsOf(table).isOfValues(subject))
+                .toList();
+        return checks.rejection(List.of(subject, type, text, references), users, (table, timeout) -> {
+            boolean isKey = subjectsOf(table).isOfTableKeys(subject);
+            return Waiting.on(
+                    "Reading the table",
+                    timeout,
+                    service.ask(running -> running.rejection(table, isKey, type, text, references)));
+        });
+    }
+
+    private static TopicSubjects subjectsOf(TopicTable table) {
+        return new TopicSubjects(table.topic(), table.settings());
     }
 
     /** Catches up with the quorum first, because a permanent deletion cannot be undone. */
