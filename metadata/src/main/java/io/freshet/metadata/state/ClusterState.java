@@ -227,7 +227,7 @@ public final class ClusterState {
         boolean mayEndEarly = isInTables;
         boolean goesOn = true;
         while (goesOn && batches.hasNext()) {
-            boolean hasRows = load(batches.next(), delta, loaded, isInTables);
+            boolean hasRows = load(batches.next(), delta, loaded, isInTables, end.offset() - 1);
             batchesRead.incrementAndGet();
             if (hasRows && mayEndEarly) {
                 goesOn = !history.endsWithRows(end);
@@ -259,7 +259,7 @@ public final class ClusterState {
             if (entry.message() instanceof EntryRecord named) {
                 entries = entries.with(named);
             } else if (entry.message() instanceof OwnRecord own) {
-                load(own);
+                load(own, end.lastContainedOffset());
             } else {
                 delta.replay(entry.message());
             }
@@ -269,7 +269,11 @@ public final class ClusterState {
 
     /** Returns whether there were rows of the tables. */
     private boolean load(
-            Batch<ApiMessageAndVersion> batch, MetadataDelta delta, List<EntryRecord> loaded, boolean isInTables) {
+            Batch<ApiMessageAndVersion> batch,
+            MetadataDelta delta,
+            List<EntryRecord> loaded,
+            boolean isInTables,
+            long lastOffset) {
         boolean hasRows = false;
         for (ApiMessageAndVersion entry : batch.records()) {
             ApiMessage change = entry.message();
@@ -281,19 +285,20 @@ public final class ClusterState {
             if (own instanceof EntryRecord named) {
                 loaded.add(named);
             } else if (!isInTables) {
-                load(own);
+                load(own, lastOffset);
             }
         }
         return hasRows;
     }
 
-    private void load(OwnRecord own) {
+    /** A restored record has lost its own offset, so it gets the last one of the restored log. */
+    private void load(OwnRecord own, long lastOffset) {
         if (own instanceof RowsRecord rows) {
             store.load(rows);
             return;
         }
         ManifestView view = store.newView();
-        view.apply(own);
+        view.apply(own, lastOffset);
         view.commit(new OffsetAndEpoch(-1, 0));
     }
 
