@@ -16,8 +16,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchSnapshotRequestData;
+import org.apache.kafka.common.message.FetchSnapshotResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.apache.kafka.snapshot.Snapshots;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -123,6 +130,69 @@ class ObserverTest {
             requireSame(observer);
             assertThat(observer.node.progress()).isGreaterThan(loaded);
         }
+    }
+
+    @Test
+    void aReplacedSnapshotIsRetainedWhileItsDownloadProgresses() throws Exception {
+        change(40);
+        truncateVotersLog();
+        Path replaced = StoredSnapshots.latest(directory.resolve("voter"));
+        OffsetAndEpoch id = Snapshots.parse(replaced).orElseThrow().snapshotId();
+        change(40);
+        assertThat(TestNode.get(voter.node.snapshotNow())).isTrue();
+
+        for (int position = 0; position < 4; position++) {
+            assertThat(fetchByte(id, position)).isEqualTo(Errors.NONE);
+            runCleaner();
+        }
+        for (int lag = 20; lag > 0; lag -= 5) {
+            fetchLog(id.epoch(), lag);
+            runCleaner();
+        }
+        assertThat(replaced).exists();
+
+        for (int lag = 10; lag < 25; lag += 5) {
+            fetchLog(id.epoch(), lag);
+            runCleaner();
+        }
+        assertThat(replaced).doesNotExist();
+    }
+
+    private Errors fetchByte(OffsetAndEpoch id, long position) {
+        FetchSnapshotRequestData request =
+                new FetchSnapshotRequestData().setReplicaId(OBSERVER_ID).setMaxBytes(1);
+        request.topics()
+                .add(new FetchSnapshotRequestData.TopicSnapshot()
+                        .setName(Topic.CLUSTER_METADATA_TOPIC_NAME)
+                        .setPartitions(List.of(new FetchSnapshotRequestData.PartitionSnapshot()
+                                .setCurrentLeaderEpoch(id.epoch())
+                                .setSnapshotId(new FetchSnapshotRequestData.SnapshotId()
+                                        .setEndOffset(id.offset())
+                                        .setEpoch(id.epoch()))
+                                .setPosition(position))));
+        var response = (FetchSnapshotResponseData)
+                TestNode.get(voter.node.answerPeer(request, ApiKeys.FETCH_SNAPSHOT.latestVersion()));
+        return Errors.forCode(response.topics().get(0).partitions().get(0).errorCode());
+    }
+
+    private void fetchLog(int leaderEpoch, long lag) {
+        FetchRequestData request =
+                new FetchRequestData().setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(OBSERVER_ID));
+        request.topics()
+                .add(new FetchRequestData.FetchTopic()
+                        .setTopicId(Uuid.METADATA_TOPIC_ID)
+                        .setPartitions(List.of(new FetchRequestData.FetchPartition()
+                                .setCurrentLeaderEpoch(leaderEpoch)
+                                .setLastFetchedEpoch(leaderEpoch)
+                                .setFetchOffset(voter.node.image().offset() - lag))));
+        TestNode.get(voter.node.answerPeer(request, ApiKeys.FETCH.latestVersion()));
+    }
+
+    /** The cleaner runs once a minute on Raft's thread, which has polled again when the second commit completes. */
+    private void runCleaner() {
+        clock.jump(61_000);
+        voter.reserveId();
+        voter.reserveId();
     }
 
     @Test

@@ -33,7 +33,6 @@ import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.NetworkChannel;
 import org.apache.kafka.raft.RaftClient;
-import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.raft.RaftRequest;
 import org.apache.kafka.raft.RaftResponse;
 import org.apache.kafka.raft.ReplicaKey;
@@ -61,7 +60,7 @@ public final class RaftMetadataLog implements MetadataLog {
     private final NamedLeaderChannel named;
     private final Metrics metrics = new Metrics();
     private final RaftGround ground;
-    private final RaftLog raftLog;
+    private final TransferRetainingLog raftLog;
     private final LogHistory history;
     private final SnapshotResponses snapshots;
     private final BrokerFetchFilter brokerFetches = new BrokerFetchFilter();
@@ -84,10 +83,11 @@ public final class RaftMetadataLog implements MetadataLog {
         this.ground = ground;
         LogContext context =
                 new LogContext("[metadata node=" + settings.nodeId().orElse(-1) + "] ");
-        this.raftLog =
-                new RereadingLog(new ControlSnapshotsLog(ground.open(settings, time), ground), this::readAgainFrom);
+        this.raftLog = new TransferRetainingLog(
+                new RereadingLog(new ControlSnapshotsLog(ground.open(settings, time), ground), this::readAgainFrom),
+                clock);
         this.history = new StoredHistory(raftLog, ground);
-        this.snapshots = new SnapshotResponses(ground);
+        this.snapshots = new SnapshotResponses(ground, raftLog);
         this.named = new NamedLeaderChannel(this.channel);
         NetworkChannel steady =
                 new VoterChangeChannel(named, settings.ownEndpoints(channel.listenerName()), this::isVoter);
@@ -288,6 +288,9 @@ public final class RaftMetadataLog implements MetadataLog {
     public CompletableFuture<ApiMessage> answer(ApiMessage request, short apiVersion, @Nullable String listener) {
         if (request instanceof FetchSnapshotRequestData fetch) {
             return snapshots.respond(fetch, fromStart -> handle(fromStart, apiVersion, listener));
+        }
+        if (request instanceof FetchRequestData fetch) {
+            raftLog.onFetch(fetch);
         }
         // A voter that was restarted without the controller role still counts toward the majority, so it needs all
         // records.

@@ -23,14 +23,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotResponses {
     private final RaftGround ground;
+    private final TransferRetainingLog log;
 
     /** Of the snapshot that a broker-only node requested last. */
     private volatile @Nullable BrokerPart brokerPart;
 
     private record BrokerPart(OffsetAndEpoch id, SnapshotPart part) {}
 
-    SnapshotResponses(RaftGround ground) {
+    SnapshotResponses(RaftGround ground, TransferRetainingLog log) {
         this.ground = ground;
+        this.log = log;
     }
 
     /** @param client passes a request to Kafka's client */
@@ -64,6 +66,7 @@ final class SnapshotResponses {
                 fail(response, Errors.POSITION_OUT_OF_RANGE);
                 return;
             }
+            log.onChunk(request.replicaId(), id, position);
             int maxBytes = Math.min(request.maxBytes(), KafkaRaftClient.MAX_BATCH_SIZE_BYTES);
             response.setSize(part.sizeBytes())
                     .setPosition(position)
