@@ -1,24 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.console;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.freshet.broker.api.Audit;
 import io.freshet.broker.http.Viewer;
+import io.freshet.broker.peers.Question;
 import io.freshet.broker.quota.UserQuotas;
+import io.freshet.common.EditDistance;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.protocol.Caller;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +51,6 @@ public final class RecordSender implements AutoCloseable {
     private static final int TIMEOUT_MS = 15_000;
     private static final int MAX_WAITING = 16;
     private static final int SCHEMA_PREFIX_BYTES = 5;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Supplier<Map<String, Object>> clients;
     private final MetadataNode metadata;
@@ -163,23 +164,58 @@ public final class RecordSender implements AutoCloseable {
         Audit.changed(Objects.requireNonNull(viewer.caller()), "requested the automatic creation of topic " + topic);
     }
 
-    /** An unknown field is rejected, because a misspelled {@code value} would otherwise write a tombstone. */
     static Given parse(byte[] json) {
         String expected =
                 "The body must be a JSON object such as {\"key\": {\"text\": \"k\"}, \"value\": {\"base64\": \"AAEC\"}}";
         Given given;
         try {
-            given = JSON.readValue(json, Given.class);
-        } catch (UnrecognizedPropertyException e) {
-            throw new FreshetException(
-                    ErrorKind.INVALID, "Unknown field '" + e.getPropertyName() + "'. " + expected, e);
-        } catch (IOException e) {
+            given = Question.decode(ByteBuffer.wrap(json), Given.class);
+        } catch (FreshetException e) {
             throw new FreshetException(ErrorKind.INVALID, expected, e);
         }
         if (given == null) {
             throw new FreshetException(ErrorKind.INVALID, expected);
         }
+        JsonNode body = Question.decode(ByteBuffer.wrap(json), JsonNode.class);
+        checkFields(body, List.of("value"), List.of("partition", "key", "headers"));
+        List<JsonNode> parts = new ArrayList<>(List.of(body.path("key"), body.path("value")));
+        for (JsonNode header : body.path("headers")) {
+            checkFields(header, List.of("value"), List.of("name"));
+            parts.add(header.path("value"));
+        }
+        parts.forEach(part -> checkFields(part, List.of("text", "base64"), List.of("schemaId")));
         return given;
+    }
+
+    /**
+     * Rejects an unknown field that probably replaces a known one: if the object has none of its {@code content} fields, or lacks a similar one
+     * of the {@code others}. A misspelled {@code value} would write a tombstone.
+     */
+    private static void checkFields(JsonNode object, List<String> content, List<String> others) {
+        object.fieldNames().forEachRemaining(field -> {
+            if (content.contains(field) || others.contains(field)) {
+                return;
+            }
+            List<String> meant = content.stream().noneMatch(object::has)
+                    ? content
+                    : others.stream()
+                            .filter(other -> !object.has(other) && isSimilar(field, other))
+                            .toList();
+            if (!meant.isEmpty()) {
+                throw new FreshetException(
+                        ErrorKind.INVALID,
+                        "Unknown field '" + field + "'; remove it, or set '" + String.join("' or '", meant) + "'");
+            }
+        });
+    }
+
+    /** Whether the names differ, apart from case, only in one letter or in the order of their letters. */
+    private static boolean isSimilar(String field, String known) {
+        String a = field.toLowerCase(Locale.ROOT);
+        String b = known.toLowerCase(Locale.ROOT);
+        return EditDistance.between(a, b) <= 1
+                || Arrays.equals(
+                        a.chars().sorted().toArray(), b.chars().sorted().toArray());
     }
 
     private static long sizeBytes(ProducerRecord<byte[], byte[]> record) {

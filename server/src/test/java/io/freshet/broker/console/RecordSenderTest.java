@@ -19,6 +19,18 @@ class RecordSenderTest {
         assertThatThrownBy(() -> parse("{'key': {'text': 'k'}, 'vaule': {'text': 'v'}}"))
                 .hasMessageContaining("Unknown field 'vaule'");
         assertThatThrownBy(() -> parse("{'value': {'amount': 5}}")).hasMessageContaining("Unknown field 'amount'");
+        assertThatThrownBy(() -> parse("{'kye': {'text': 'k'}, 'value': null}")).hasMessageContaining("set 'key'");
+        assertThatThrownBy(() -> parse("{'value': {'text': 'v', 'schema_id': 1}}"))
+                .hasMessageContaining("set 'schemaId'");
+        assertThatThrownBy(() -> parse("{'headers': [{'name': 'n', 'text': 'v'}]}"))
+                .hasMessageContaining("set 'value'");
+    }
+
+    @Test
+    void otherUnknownFieldsAreIgnored() {
+        assertThat(parse("{'offset': 7, 'seq': 1, 'value': {'text': 'v', 'size': 1}}"))
+                .isEqualTo(parse("{'value': {'text': 'v'}}"));
+        assertThat(parse("{'offset': 7, 'value': null}")).isEqualTo(parse("{}"));
     }
 
     @Test
