@@ -5,6 +5,7 @@ import io.freshet.broker.partition.AbortedLookup;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionQueries;
 import io.freshet.broker.partition.PartitionQueries.EpochEnd;
+import io.freshet.broker.partition.SourceEnd;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.freshet.storage.StreamLog.StreamRead;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class LocalSource implements FetchSource {
                 return;
             }
         }
-        if (fetch.fetchOffset < log.logStartOffset() || fetch.fetchOffset > log.logEndOffset()) {
+        if (fetch.fetchOffset < log.logStartOffset() || log.isBeyondEnd(fetch.fetchOffset)) {
             error = Errors.OFFSET_OUT_OF_RANGE;
         }
     }
@@ -80,12 +81,22 @@ public final class LocalSource implements FetchSource {
 
     @Override
     public long highWatermark() {
-        return log.highWatermark();
+        return orSourceEnd(log.highWatermark());
     }
 
     @Override
     public long lastStableOffset() {
-        return log.lastStableOffset();
+        return orSourceEnd(log.lastStableOffset());
+    }
+
+    /** Consumers compute their lag from a fetch response, and must not take the end of an incomplete copy for the end of the log. */
+    private long orSourceEnd(long offset) {
+        SourceEnd source = log.sourceEnd();
+        if (source == null) {
+            return offset;
+        }
+        long endOffset = source.offset();
+        return endOffset < 0 || endOffset > log.highWatermark() ? endOffset : offset;
     }
 
     @Override

@@ -68,6 +68,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     private final Set<HighWatermarkListener> listeners = ConcurrentHashMap.newKeySet();
     private final LoadCounters load;
     private final ForwardsInFlight forwards;
+    private final SourceEnd sourceEnd;
     private final AtomicLong rewriteCount = new AtomicLong();
     private final long openedNanos;
     private volatile long firstUnstableOffset = Long.MAX_VALUE;
@@ -96,6 +97,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         this.validator = new BatchValidator(id.topicPartition(), context.clock(), context.rejections());
         this.openedNanos = context.clock().nanoTime();
         this.forwards = new ForwardsInFlight(context.clock());
+        this.sourceEnd = new SourceEnd(context.clock());
         this.load = new LoadCounters(context.traffic().count(id));
         this.producers = new ProducerStates(id.topicPartition(), context.producers(), context.clock());
     }
@@ -346,6 +348,11 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     public WriteMode writeMode() {
         return context.rules().modeOf(id.topic());
+    }
+
+    @Override
+    public @Nullable SourceEnd sourceEnd() {
+        return writeMode() == WriteMode.COPIED ? sourceEnd : null;
     }
 
     @Override

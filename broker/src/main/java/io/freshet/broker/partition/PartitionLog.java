@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
+import org.jspecify.annotations.Nullable;
 
 /** One partition that this broker leads. Safe for use by many threads; nothing blocks on I/O. */
 public interface PartitionLog {
@@ -26,6 +27,29 @@ public interface PartitionLog {
     /** Retention, log compaction and DeleteRecords must leave the records from this offset on alone. */
     default long keptFrom() {
         return Long.MAX_VALUE;
+    }
+
+    /** Null unless the partition is {@link WriteMode#COPIED}. */
+    default @Nullable SourceEnd sourceEnd() {
+        return null;
+    }
+
+    /** Whether a consumer at {@code offset} is out of range because it is ahead. One that is only ahead of a copy waits for it. */
+    default boolean isBeyondEnd(long offset) {
+        if (offset <= logEndOffset()) {
+            return false;
+        }
+        SourceEnd source = sourceEnd();
+        // The copy may have been completed and switched since the first comparison.
+        return source == null ? offset > logEndOffset() : !source.mayReach(offset);
+    }
+
+    /** Records that the source has the records below {@code endOffset}. It has no effect unless the partition is copied. */
+    default void sourceHas(long endOffset) {
+        SourceEnd source = sourceEnd();
+        if (source != null) {
+            source.reported(endOffset);
+        }
     }
 
     /** False after a failure and during a handover, when another broker may already be the leader. */

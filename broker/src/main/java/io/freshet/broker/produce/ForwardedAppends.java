@@ -73,6 +73,7 @@ record ForwardedAppends(RefusedBatches refused, BooleanSupplier mayServe, Clock 
         if (batch != null) {
             refused.appended(batch, log);
         }
+        log.sourceHas(written.endOffset());
         slot.appended(
                 log,
                 new Appended(

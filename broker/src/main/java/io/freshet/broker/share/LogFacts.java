@@ -5,6 +5,7 @@ import io.freshet.broker.offsets.TimestampSearch;
 import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionQueries;
+import io.freshet.broker.partition.SourceEnd;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -84,7 +85,9 @@ final class LogFacts implements PartitionMetadataProvider {
 
     @Override
     public long offsetForLatestTimestamp(TopicIdPartition id, int leaderEpoch) {
-        return led(id, Optional.of(leaderEpoch)).highWatermark();
+        PartitionQueries log = led(id, Optional.of(leaderEpoch));
+        SourceEnd source = log.sourceEnd();
+        return Math.max(log.highWatermark(), source == null ? -1 : source.offset());
     }
 
     /** The high watermark if no record is as new. */

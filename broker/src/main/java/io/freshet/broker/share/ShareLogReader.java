@@ -115,7 +115,7 @@ final class ShareLogReader implements LogReader {
             TopicIdPartition id, long offset, int maxBytes, FetchIsolation isolation, Budget budget) {
         try {
             PartitionQueries log = partitions.require(id.topicPartition(), id.topicId(), Optional.empty());
-            if (offset < log.logStartOffset() || offset > log.logEndOffset()) {
+            if (offset < log.logStartOffset() || log.isBeyondEnd(offset)) {
                 return CompletableFuture.completedFuture(new LogReadResult(Errors.OFFSET_OUT_OF_RANGE));
             }
             long end = LogFacts.endOffset(log, isolation);
@@ -139,6 +139,9 @@ final class ShareLogReader implements LogReader {
     /** Goes on behind offsets of which key compaction has left nothing, beyond {@code wantedEnd} too. */
     private static CompletableFuture<StreamRead> readOn(
             PartitionQueries log, long offset, Limits limits, long wantedEnd, long end) {
+        if (offset > log.logEndOffset()) {
+            return CompletableFuture.completedFuture(StreamRead.nothingBefore(offset));
+        }
         return log.read(offset, limits.maxBytes, wantedEnd, limits.minOneBatch)
                 .thenCompose(read -> read.batches().isEmpty() && read.endOffset() > offset && read.endOffset() < end
                         ? readOn(log, read.endOffset(), limits, end, end)

@@ -90,6 +90,7 @@ final class CopyProgress {
 
     synchronized void sourceEndsAt(long offset) {
         advance();
+        log.sourceHas(offset);
         sourceEndOffset = offset;
         reportedAtMs = nowMs();
         if (targetOffset == Long.MAX_VALUE) {

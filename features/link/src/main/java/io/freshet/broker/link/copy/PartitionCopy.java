@@ -101,6 +101,9 @@ final class PartitionCopy {
     void followIncidents() {
         CopyIncidents stored = parts.incidents.of(log.id());
         progress.include(stored);
+        if (progress.state() == State.DIVERGED) {
+            log.sourceHas(log.logEndOffset()); // Consumers must not wait for more.
+        }
         if (progress.state() == State.DIVERGED && stored.divergence().isEmpty() && parts.incidents.isIdle()) {
             String message = "Stopped because of " + id() + ". " + progress.problem();
             var unused = parts.incidents.update(log.id(), known -> known.withDivergence(message));

@@ -107,7 +107,7 @@ final class Locator {
                 return new LocateResponse.Diverged(end);
             }
         }
-        return offset < log.logStartOffset() || offset > log.logEndOffset() ? outOfRange() : null;
+        return offset < log.logStartOffset() || log.isBeyondEnd(offset) ? outOfRange() : null;
     }
 
     private LocateResponse outOfRange() {

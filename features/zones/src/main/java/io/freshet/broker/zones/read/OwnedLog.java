@@ -21,6 +21,10 @@ public interface OwnedLog {
 
     long logEndOffset();
 
+    default boolean isBeyondEnd(long offset) {
+        return offset > logEndOffset();
+    }
+
     long rewriteCount();
 
     boolean isFailed();

@@ -30,6 +30,11 @@ public class OwnedPartition implements OwnedLog {
     }
 
     @Override
+    public boolean isBeyondEnd(long offset) {
+        return partition.isBeyondEnd(offset);
+    }
+
+    @Override
     public long highWatermark() {
         return partition.highWatermark();
     }
