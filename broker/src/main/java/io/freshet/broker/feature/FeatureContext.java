@@ -15,6 +15,7 @@ import io.freshet.broker.peers.QuestionRouter;
 import io.freshet.broker.produce.WriteRouter;
 import io.freshet.broker.quota.ClientQuotas;
 import io.freshet.broker.retention.RetentionGuards;
+import io.freshet.broker.share.ShareStarts;
 import io.freshet.broker.traffic.TrafficByTopic;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
@@ -66,6 +67,7 @@ public record FeatureContext(
      * @param recordPolicies where a feature validates produced records
      * @param writeRouter installs the broker's one router of produce requests
      * @param fetchRouter installs the broker's one router of fetch requests
+     * @param shareStarts installs the broker's one lookup of the start offsets of share groups
      */
     public record Topics(
             Partitions partitions,
@@ -78,7 +80,8 @@ public record FeatureContext(
             RetentionGuards retentionGuards,
             RecordPolicies recordPolicies,
             Consumer<WriteRouter> writeRouter,
-            Consumer<FetchRouter> fetchRouter) {}
+            Consumer<FetchRouter> fetchRouter,
+            Consumer<ShareStarts> shareStarts) {}
 
     /**
      * Where a feature serves requests.

@@ -3,6 +3,7 @@ package io.freshet.broker.group;
 
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.CallContext;
+import io.freshet.broker.api.InternalGroups;
 import io.freshet.broker.api.KafkaErrors;
 import io.freshet.broker.api.Replies;
 import io.freshet.broker.api.Rights;
@@ -61,12 +62,12 @@ final class GroupAdminApis {
     private void list(KafkaRequest request) {
         ListGroupsRequest body = (ListGroupsRequest) request.body();
         Replies.whenDone(request, coordinator.listGroups(CallContext.of(request), body.data()), listed -> {
-            if (!rights.shows(request, AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
-                listed.setGroups(listed.groups().stream()
-                        .filter(group ->
-                                rights.shows(request, AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId()))
-                        .toList());
-            }
+            boolean seesAll = rights.shows(request, AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+            listed.setGroups(listed.groups().stream()
+                    .filter(group -> !InternalGroups.includes(group.groupId()))
+                    .filter(group -> seesAll
+                            || rights.shows(request, AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId()))
+                    .toList());
             return new ListGroupsResponse(listed);
         });
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.lag;
 
+import io.freshet.broker.api.InternalGroups;
 import io.freshet.broker.api.OwnCall;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,8 @@ record CoordinatedGroups(GroupCoordinator coordinator) {
                 .listGroups(new OwnCall(ApiKeys.LIST_GROUPS), new ListGroupsRequestData())
                 .thenCompose(listed -> {
                     List<ListedGroup> groups = listed.groups().stream()
-                            .filter(group -> typeOf(group) != GroupType.SHARE)
+                            .filter(group ->
+                                    typeOf(group) != GroupType.SHARE && !InternalGroups.includes(group.groupId()))
                             .toList();
                     Map<String, Map<TopicPartition, Long>> offsets = new ConcurrentHashMap<>();
                     CompletableFuture<?>[] asked = groups.stream()

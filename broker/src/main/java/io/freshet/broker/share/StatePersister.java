@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.share;
 
+import io.freshet.common.FreshetException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ReadShareGroupStateResponse;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateResult;
 import org.apache.kafka.server.share.persister.InitializeShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.InitializeShareGroupStateResult;
+import org.apache.kafka.server.share.persister.PartitionAllData;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.share.persister.ReadShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.ReadShareGroupStateResult;
@@ -25,6 +31,7 @@ public final class StatePersister implements Persister, AutoCloseable {
     private final OnDemand<Persister> kafkas;
     private final LocalStateWrites local;
     private final Executor answers;
+    private volatile ShareStarts starts = ShareStarts.STORED;
 
     public StatePersister(Supplier<Persister> maker, ShareCoordination coordination, Executor answers) {
         this.local = new LocalStateWrites(coordination);
@@ -48,7 +55,33 @@ public final class StatePersister implements Persister, AutoCloseable {
 
     @Override
     public CompletableFuture<ReadShareGroupStateResult> readState(ReadShareGroupStateParameters request) {
-        return ask(persister -> persister.readState(request));
+        return ask(persister -> persister
+                .readState(request)
+                .thenCompose(
+                        stored -> withStart(request.groupTopicPartitionData().groupId(), stored)));
+    }
+
+    public void useStarts(ShareStarts next) {
+        starts = next;
+    }
+
+    /** A share partition reads only its own state. */
+    private CompletableFuture<ReadShareGroupStateResult> withStart(String group, ReadShareGroupStateResult stored) {
+        Uuid topicId = stored.topicsData().get(0).topicId();
+        PartitionAllData state = stored.topicsData().get(0).partitions().get(0);
+        if (state.errorCode() != Errors.NONE.code() || !state.stateBatches().isEmpty()) {
+            return CompletableFuture.completedFuture(stored);
+        }
+        // Of the errors here, only a fenced epoch makes the share partition load again and its consumers retry.
+        return starts.startOffset(group, topicId, state.partition(), state.startOffset())
+                .thenApply(offset -> ReadShareGroupStateResponse.toResponseData(
+                        topicId, state.partition(), offset, state.stateEpoch(), List.of()))
+                .exceptionally(error -> ReadShareGroupStateResponse.toErrorResponseData(
+                        topicId,
+                        state.partition(),
+                        Errors.FENCED_LEADER_EPOCH,
+                        FreshetException.of(error).getMessage()))
+                .thenApply(ReadShareGroupStateResult::from);
     }
 
     @Override

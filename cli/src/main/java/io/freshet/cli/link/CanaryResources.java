@@ -112,11 +112,17 @@ final class CanaryResources implements AutoCloseable {
 
     private void deleteLink() {
         try {
-            run("finish", new LinkRequests.Move(name, List.of(), 0, Set.of(Gate.WAY_BACK), false), CutoverResult.class);
+            run(
+                    "finish",
+                    new LinkRequests.Move(name, List.of(), 0, Set.of(Gate.WAY_BACK, Gate.TOPICS, Gate.GROUPS), false),
+                    CutoverResult.class);
         } catch (FreshetException e) {
             // The link has no topic yet, or the deletion fails too and says why.
         }
-        run("delete", new LinkRequests.Delete(name, true), LinkRequests.Changed.class);
+        run(
+                "delete",
+                new LinkRequests.Delete(name, true, Set.of(Gate.GROUPS, Gate.HISTORY)),
+                LinkRequests.Changed.class);
     }
 
     private void delete(String what, Runnable deletion) {

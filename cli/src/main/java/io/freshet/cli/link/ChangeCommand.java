@@ -194,6 +194,9 @@ abstract class ChangeCommand implements Callable<Integer> {
                 description =
                         "Delete this cluster's copies of the topics that the link no longer selects. Required if there are any.")
         boolean deletesTopics;
+
+        @Mixin
+        AcceptedGates accepted = new AcceptedGates();
     }
 
     @Command(
@@ -221,7 +224,8 @@ abstract class ChangeCommand implements Callable<Integer> {
 
         @Override
         Object request() {
-            return new LinkRequests.Remove(link, new Link.Selection(topics, groups, acls, quotas), deletesTopics);
+            return new LinkRequests.Remove(
+                    link, new Link.Selection(topics, groups, acls, quotas), deletesTopics, accepted.gates());
         }
     }
 
@@ -241,7 +245,10 @@ abstract class ChangeCommand implements Callable<Integer> {
         @Override
         Object request() {
             return new LinkRequests.Remove(
-                    link, new Link.Selection(List.of(), List.of(), false, false, topics), deletesTopics);
+                    link,
+                    new Link.Selection(List.of(), List.of(), false, false, topics),
+                    deletesTopics,
+                    accepted.gates());
         }
     }
 
@@ -256,9 +263,12 @@ abstract class ChangeCommand implements Callable<Integer> {
                 description = "Also delete the topics that are still being copied from this cluster.")
         boolean deletesTopics;
 
+        @Mixin
+        AcceptedGates accepted = new AcceptedGates();
+
         @Override
         Object request() {
-            return new LinkRequests.Delete(link, deletesTopics);
+            return new LinkRequests.Delete(link, deletesTopics, accepted.gates());
         }
     }
 }

@@ -4,16 +4,13 @@ package io.freshet.cli.link;
 import io.freshet.broker.link.admin.LinkRequests;
 import io.freshet.broker.link.cutover.CutoverRequest;
 import io.freshet.broker.link.cutover.CutoverResult;
-import io.freshet.broker.link.cutover.Gate;
 import io.freshet.broker.link.cutover.GateResult;
 import io.freshet.cli.output.Printing;
 import io.freshet.cli.output.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,12 +33,8 @@ abstract class MoveCommand implements Callable<Integer> {
             description = "Only the topics whose whole names match (default: all topics of the link). Can be repeated.")
     List<String> topics = new ArrayList<>();
 
-    @Option(
-            names = "--accept",
-            paramLabel = "GATE",
-            split = ",",
-            description = "Continue although these gates fail. Findings that would lose records cannot be accepted.")
-    List<String> accepted = new ArrayList<>();
+    @Mixin
+    AcceptedGates accepted;
 
     @Mixin
     LinkOptions cluster;
@@ -59,10 +52,10 @@ abstract class MoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Set<Gate> gates = accepted.stream().map(Gate::parse).collect(Collectors.toSet());
+
         CutoverResult result = cluster.run(
                 spec.name(),
-                new LinkRequests.Move(link, topics, quietMs(), gates, isSourceLost()),
+                new LinkRequests.Move(link, topics, quietMs(), accepted.gates(), isSourceLost()),
                 CutoverResult.class);
         showGates(print, result);
         result.warnings().forEach(warning -> print.text("Warning: " + warning));
@@ -122,7 +115,8 @@ abstract class MoveCommand implements Callable<Integer> {
 
     @Command(
             name = "return",
-            description = "Makes the source the owner of switched topics again.",
+            description =
+                    "Makes the source the owner of switched topics again, and writes the offsets of moved groups to it.",
             mixinStandardHelpOptions = true)
     static final class Return extends MoveCommand {}
 

@@ -338,7 +338,8 @@ final class BrokerWiring {
                         kafka.retentionGuards(),
                         kafka.recordPolicies(),
                         kafka::routeWrites,
-                        kafka::routeFetches),
+                        kafka::routeFetches,
+                        kafka::useShareStarts),
                 new FeatureContext.Endpoints(
                         kafka.router(),
                         quorum.wiring.rights(),

@@ -43,6 +43,7 @@ import io.freshet.broker.quota.ClientQuotas;
 import io.freshet.broker.quota.QuotaGate;
 import io.freshet.broker.retention.Retention;
 import io.freshet.broker.retention.RetentionGuards;
+import io.freshet.broker.share.ShareStarts;
 import io.freshet.broker.telemetry.ClientPushes;
 import io.freshet.broker.telemetry.TelemetryApis;
 import io.freshet.broker.traffic.TrafficByTopic;
@@ -95,6 +96,7 @@ final class KafkaWiring {
     private final RecordPolicies recordPolicies = new RecordPolicies();
     private volatile @Nullable WriteRouter writeRouter;
     private @Nullable FetchHandler fetches;
+    private @Nullable ShareWiring shares;
     private @Nullable GroupCoordinator groupCoordinator;
     private @Nullable ClientQuotas clientQuotas;
     private @Nullable PartitionLogs leased;
@@ -127,6 +129,10 @@ final class KafkaWiring {
     /** Policies must be added before clients are accepted. */
     void routeWrites(WriteRouter installed) {
         writeRouter = installed;
+    }
+
+    void useShareStarts(ShareStarts installed) {
+        Objects.requireNonNull(shares).useStarts(installed);
     }
 
     void routeFetches(FetchRouter installed) {
@@ -231,7 +237,7 @@ final class KafkaWiring {
                 yammer);
         TransactionWiring wiring = new TransactionWiring(config, runtime, coordinators, brokerEpoch, opened);
         KRaftMetadataCache cache = ControlApis.cacheOf(config.nodeId(), metadata);
-        ShareWiring shares = new ShareWiring(config, runtime, coordinators, cache, opened);
+        shares = new ShareWiring(config, runtime, coordinators, cache, opened);
         GroupCoordination groups = opened.add(
                 "groups", GroupCoordination.start(coordinators, wiring.verifier(), rights, shares.sources()));
         groupCoordinator = groups.coordinator();

@@ -15,6 +15,7 @@ import io.freshet.broker.share.PartitionEnds;
 import io.freshet.broker.share.ShareApis;
 import io.freshet.broker.share.ShareCoordination;
 import io.freshet.broker.share.ShareParts;
+import io.freshet.broker.share.ShareStarts;
 import io.freshet.broker.share.StatePersister;
 import io.freshet.common.runtime.Threads;
 import io.freshet.common.runtime.Waiting;
@@ -78,6 +79,10 @@ final class ShareWiring {
         this.coordination = opened.add("share coordinator", ShareCoordination.start(parts));
         this.persister = opened.add(
                 "share group state persister", new StatePersister(this::newPersister, coordination, executor));
+    }
+
+    void useStarts(ShareStarts starts) {
+        persister.useStarts(starts);
     }
 
     private Persister newPersister() {

@@ -14,6 +14,7 @@ import io.freshet.broker.link.context.LinkPart;
 import io.freshet.broker.link.cutover.Cutover;
 import io.freshet.broker.link.cutover.CutoverRequest;
 import io.freshet.broker.link.cutover.CutoverResult;
+import io.freshet.broker.link.cutover.Gate;
 import io.freshet.broker.link.follow.SourceUsers;
 import io.freshet.broker.link.schemas.SourceRegistries;
 import io.freshet.broker.link.source.KeyExchange;
@@ -75,13 +76,20 @@ public final class LinkCommands implements LinkPart {
         change(
                 "delete",
                 LinkRequests.Delete.class,
-                (caller, request) ->
-                        new LinkDeletion(context, caller, request.link(), request.deletesTopics()).deleteLink());
+                (caller, request) -> new LinkDeletion(
+                                context, cutover, caller, request.link(), request.deletesTopics(), request.accepted())
+                        .deleteLink());
         for (String command : List.of("remove", "exclude")) {
             change(
                     command,
                     LinkRequests.Remove.class,
-                    (caller, request) -> new LinkDeletion(context, caller, request.link(), request.deletesTopics())
+                    (caller, request) -> new LinkDeletion(
+                                    context,
+                                    cutover,
+                                    caller,
+                                    request.link(),
+                                    request.deletesTopics(),
+                                    request.accepted())
                             .remove(request.selection()));
         }
         context.broker()
@@ -143,7 +151,8 @@ public final class LinkCommands implements LinkPart {
                             .whenComplete((result, error) -> {
                                 boolean isUnknown = error != null
                                         && FreshetException.of(error).kind() == ErrorKind.INDETERMINATE;
-                                if (!command.equals("check") && (isUnknown || (result != null && result.succeeded()))) {
+                                if (!command.equals("check")
+                                        && (isUnknown || (result != null && hasChanged(command, result)))) {
                                     Audit.changed(
                                             caller,
                                             "ran link " + command + " with " + request
@@ -154,6 +163,13 @@ public final class LinkCommands implements LinkPart {
                             })
                             .thenApply(Object.class::cast);
                 });
+    }
+
+    /** A return evaluates the gate {@code groups} after it has changed the topics. */
+    private static boolean hasChanged(String command, CutoverResult result) {
+        return result.succeeded()
+                || (command.equals("return")
+                        && result.gates().stream().anyMatch(gate -> gate.gate().equals(Gate.GROUPS.label())));
     }
 
     private CutoverRequest resolve(LinkRequests.Move request) {

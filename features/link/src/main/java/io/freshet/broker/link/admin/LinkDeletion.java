@@ -3,6 +3,10 @@ package io.freshet.broker.link.admin;
 
 import io.freshet.broker.api.Audit;
 import io.freshet.broker.link.context.LinkContext;
+import io.freshet.broker.link.cutover.Cutover;
+import io.freshet.broker.link.cutover.CutoverRequest;
+import io.freshet.broker.link.cutover.CutoverResult;
+import io.freshet.broker.link.cutover.Gate;
 import io.freshet.broker.link.state.Link;
 import io.freshet.broker.link.state.LinkStore;
 import io.freshet.broker.link.state.LinkedTopic;
@@ -12,7 +16,9 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.protocol.Caller;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -26,7 +32,8 @@ import org.apache.kafka.server.config.ServerConfigs;
  *
  * @param deletesTopics whether the user has agreed to the deletion of copies
  */
-record LinkDeletion(LinkContext context, Caller caller, String name, boolean deletesTopics) {
+record LinkDeletion(
+        LinkContext context, Cutover cutover, Caller caller, String name, boolean deletesTopics, Set<Gate> accepted) {
     private static final int MAX_LISTED = 10;
 
     LinkRequests.Changed deleteLink() {
@@ -34,7 +41,7 @@ record LinkDeletion(LinkContext context, Caller caller, String name, boolean del
         String clusterId = seen.link(name).map(Link::sourceClusterId).orElse("");
         if (seen.link(name).isPresent() || entries(seen).isEmpty()) {
             LinkStore.Change change = context.store().change(seen).remove(seen.require(name));
-            copies(entries(seen)).forEach(topic -> change.put(detached(topic)));
+            gated(copies(entries(seen))).forEach(topic -> change.put(detached(topic)));
             LinkAdmin.commit(change);
         }
         // The link may have added topics until now.
@@ -61,7 +68,7 @@ record LinkDeletion(LinkContext context, Caller caller, String name, boolean del
         Link.Selection next = Selections.minus(link.selection(), less);
         Predicate<String> isDropped = Selections.dropped(less, next);
         LinkStore.Change change = context.store().change(seen).put(link.withSelection(next));
-        copies(dropped(seen, isDropped)).forEach(topic -> change.put(detached(topic)));
+        gated(copies(dropped(seen, isDropped))).forEach(topic -> change.put(detached(topic)));
         LinkAdmin.commit(change);
 
         // The link may have added topics until that commit.
@@ -83,6 +90,27 @@ record LinkDeletion(LinkContext context, Caller caller, String name, boolean del
                         + (deleted.isEmpty() ? "No topic was deleted." : "Deleted the copies of " + list(deleted) + ".")
                         + " The source was not changed.",
                 deleted);
+    }
+
+    /** Returns the copies if their gates pass or are accepted. Those that are detached have passed them before. */
+    private List<LinkedTopic> gated(List<LinkedTopic> copies) {
+        List<String> names = copies.stream()
+                .filter(topic -> topic.link().equals(name))
+                .map(LinkedTopic::name)
+                .filter(topic -> context.broker().metadata().image().topics().getTopic(topic) != null)
+                .toList();
+        if (!names.isEmpty()) {
+            CutoverResult result = LinkAdmin.await(
+                    "Evaluating the gates", cutover.checkDeletion(new CutoverRequest(name, names, 0, accepted, false)));
+            if (!result.succeeded()) {
+                throw new FreshetException(
+                        ErrorKind.INVALID,
+                        result.gates().stream()
+                                .flatMap(gate -> gate.findings().stream())
+                                .collect(Collectors.joining(" ", "Nothing was deleted. ", " " + result.message())));
+            }
+        }
+        return copies;
     }
 
     private List<LinkedTopic> dropped(Links seen, Predicate<String> isDropped) {

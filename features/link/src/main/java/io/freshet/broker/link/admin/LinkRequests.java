@@ -55,9 +55,19 @@ public final class LinkRequests {
      *
      * @param selection what to take out of the link's selection; its {@code excludedTopics} are added to the link's
      */
-    public record Remove(String link, Link.Selection selection, boolean deletesTopics) {}
+    public record Remove(String link, Link.Selection selection, boolean deletesTopics, Set<Gate> accepted) {
+        public Remove {
+            // Release 0.3.0 does not send it.
+            accepted = Objects.requireNonNullElse(accepted, Set.of());
+        }
+    }
 
-    public record Delete(String link, boolean deletesTopics) {}
+    public record Delete(String link, boolean deletesTopics, Set<Gate> accepted) {
+        public Delete {
+            // Release 0.3.0 does not send it.
+            accepted = Objects.requireNonNullElse(accepted, Set.of());
+        }
+    }
 
     /** @param link null for all links */
     public record Status(@Nullable String link, List<String> topics) {}

@@ -25,9 +25,8 @@ interface Clusters {
     /** Fails if the source is not the cluster that the link was created for. */
     CompletableFuture<SourceState> source(Link link, List<String> topics);
 
-    CompletableFuture<?> copyGroupOffsets(Link link, List<String> topics);
-
-    CompletableFuture<?> returnGroupOffsets(Link link, List<String> topics);
+    /** Lowers the group offsets beyond these ends. Completes with what failed, in whole sentences. */
+    CompletableFuture<List<String>> limitGroupOffsets(Map<TopicPartition, Long> ends);
 
     /** What a switch without the source may lose, in whole sentences. */
     CompletableFuture<List<String>> losses(Link link, List<String> topics);

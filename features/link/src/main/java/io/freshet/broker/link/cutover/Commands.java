@@ -24,7 +24,6 @@ import org.slf4j.LoggerFactory;
 final class Commands {
     private static final Logger LOG = LoggerFactory.getLogger(Commands.class);
     private static final long WAIT_MS = 15_000;
-    private static final long SHORT_BACKLOG_MS = 1_000;
 
     private final PhaseChanges changes;
     private final Clusters clusters;
@@ -51,10 +50,17 @@ final class Commands {
         if (topics.isEmpty()) {
             return result(true, "The topics are already switched.", selected.topics());
         }
-        List<GateResult> results = gates.evaluate(selected.link(), topics, request);
-        String failed = failed(results);
-        String message = failed.isEmpty() ? "The topics are ready to be switched." : failed;
-        return new CutoverResult(failed.isEmpty(), message, names(topics), results, List.of(), 0);
+        List<GateResult> results = gates.evaluate(GatedStep.SWITCH, selected.link(), topics, request);
+        String failed = failed(results, selected, request);
+        return result(
+                failed.isEmpty(), failed.isEmpty() ? "The topics are ready to be switched." : failed, topics, results);
+    }
+
+    CutoverResult checkDeletion(CutoverRequest request) {
+        Selected selected = select(request, false);
+        List<GateResult> results = gates.evaluate(GatedStep.DELETE, selected.link(), selected.topics(), request);
+        String failed = failed(results, selected, request);
+        return result(failed.isEmpty(), failed, selected.topics(), results);
     }
 
     CutoverResult switchOver(CutoverRequest request) {
@@ -64,20 +70,16 @@ final class Commands {
             return result(true, "The topics are already switched.", selected.topics());
         }
         if (request.sourceIsLost()) {
-            String done = "The topics are switched without a way back. Open transactions will be aborted shortly."
-                    + " Keep all clients away from the source if it comes back.";
-            Handover.Outcome outcome =
-                    handover(selected, topics, Phase.SWITCHING).switchWithoutSource();
-            return report(outcome, done, "Nothing was switched. ", topics, List.of());
+            return switchWithoutSource(selected, topics);
         }
         Map<TopicPartition, Integer> leaders = clusters.leaderEpochs(names(topics));
-        List<GateResult> results = gates.evaluate(selected.link(), topics, request);
-        String failed = failed(results);
+        List<GateResult> results = gates.evaluate(GatedStep.SWITCH, selected.link(), topics, request);
+        String failed = failed(results, selected, request);
         if (failed.isEmpty() && !leaders.equals(clusters.leaderEpochs(names(topics)))) {
             failed = "The partitions or their leaders changed while the gates were evaluated; retry.";
         }
         if (!failed.isEmpty()) {
-            return new CutoverResult(false, "Nothing was switched. " + failed, names(topics), results, List.of(), 0);
+            return result(false, "Nothing was switched. " + failed, topics, results);
         }
         String done = "The topics are switched. The source receives their records until you run freshet link finish.";
         return report(
@@ -86,6 +88,33 @@ final class Commands {
                 "Nothing was switched. ",
                 topics,
                 results);
+    }
+
+    private CutoverResult switchWithoutSource(Selected selected, List<LinkedTopic> topics) {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        new Deadline(clock, WAIT_MS)
+                .await("reading the state of the copy", clusters.copies(selected.link()))
+                .forEach((partition, copy) -> ends.put(partition, copy.endOffset()));
+        ends.keySet().retainAll(clusters.leaderEpochs(names(topics)).keySet());
+        Handover.Outcome outcome = handover(selected, topics, Phase.SWITCHING).switchWithoutSource();
+        List<String> warnings = new ArrayList<>(outcome.warnings());
+        if (outcome.failure().isEmpty()) {
+            try {
+                warnings.addAll(new Deadline(clock, WAIT_MS)
+                        .await("lowering the group offsets", clusters.limitGroupOffsets(ends)));
+            } catch (FreshetException e) {
+                warnings.add(Sentences.of(e.getMessage())
+                        + " Reset the groups whose offsets are beyond the end of the topics.");
+            }
+        }
+        String done = "The topics are switched without a way back. Open transactions will be aborted shortly."
+                + " Keep all clients away from the source if it comes back.";
+        return report(
+                new Handover.Outcome(outcome.failure(), warnings, outcome.pausedMs()),
+                done,
+                "Nothing was switched. ",
+                topics,
+                List.of());
     }
 
     CutoverResult returnToSource(CutoverRequest request) {
@@ -101,13 +130,28 @@ final class Commands {
                             + ". Select other topics with --topics.",
                     selected.topics());
         }
+        CutoverResult returned = returnTopics(selected, request);
+        if (!returned.succeeded()) {
+            return returned;
+        }
+        List<GateResult> results = new ArrayList<>(returned.gates());
+        results.addAll(gates.evaluate(GatedStep.RETURN_GROUPS, selected.link(), selected.topics(), request));
+        String failed = GateResult.failures(results);
+        String message = returned.message() + (failed.isEmpty() ? "" : " Not all groups can move back yet. " + failed);
+        return new CutoverResult(
+                failed.isEmpty(), message, returned.topics(), results, returned.warnings(), returned.pausedMs());
+    }
+
+    private CutoverResult returnTopics(Selected selected, CutoverRequest request) {
         List<LinkedTopic> topics = selected.in(Phase.SWITCHED);
         if (topics.isEmpty()) {
             return result(true, "The source already orders the writes to the topics.", selected.topics());
         }
-        String behind = awaitShortBacklog(selected.link(), topics);
-        if (!behind.isEmpty()) {
-            return result(false, "Nothing was returned. " + behind, topics);
+        List<GateResult> results = gates.evaluate(GatedStep.RETURN, selected.link(), topics, request);
+        String failed = GateResult.failures(results);
+        failed = failed.isEmpty() ? new FeedWaits(clusters, clock).awaitShortBacklog(selected.link(), topics) : failed;
+        if (!failed.isEmpty()) {
+            return result(false, "Nothing was returned. " + failed, topics, results);
         }
         String done = "The topics are returned. Writes are forwarded to the source again.";
         return report(
@@ -115,7 +159,7 @@ final class Commands {
                 done,
                 "Nothing was returned. ",
                 topics,
-                List.of());
+                results);
     }
 
     CutoverResult finish(CutoverRequest request) {
@@ -133,17 +177,15 @@ final class Commands {
             return result(true, "The topics are already finished.", selected.topics());
         }
         List<LinkedTopic> fed = topics.stream().filter(LinkedTopic::hasWayBack).toList();
-        // Their subjects are not followed afterwards, and the source's registry may have new versions since the switch.
-        if (!fed.isEmpty() && !request.accepted().contains(Gate.SCHEMAS)) {
-            GateResult schemas = gates.evaluateSchemas(selected.link(), fed, request);
-            if (schemas.status() == GateResult.Status.FAILED) {
-                String message =
-                        "Nothing was finished. To finish although schemas may be missing, add --accept schemas.";
-                return new CutoverResult(false, message, names(topics), List.of(schemas), List.of(), 0);
-            }
+        List<GateResult> results =
+                fed.isEmpty() ? List.of() : gates.evaluate(GatedStep.FINISH, selected.link(), fed, request);
+        String failed = failed(results, selected, request);
+        if (!failed.isEmpty()) {
+            return result(false, "Nothing was finished. " + failed, topics, results);
         }
-        String behind =
-                fed.isEmpty() || request.accepted().contains(Gate.WAY_BACK) ? "" : awaitFeed(selected.link(), fed);
+        String behind = fed.isEmpty() || request.accepted().contains(Gate.WAY_BACK)
+                ? ""
+                : new FeedWaits(clusters, clock).awaitFeed(selected.link(), fed);
         if (!behind.isEmpty()) {
             String advice = " To finish although the source lacks records, add --accept way-back.";
             return result(false, "Nothing was finished. " + behind + advice, topics);
@@ -153,52 +195,8 @@ final class Commands {
         return topics.stream()
                         .map(topic -> after.topic(topic.name()))
                         .allMatch(now -> now != null && now.phase() == Phase.FINISHED)
-                ? result(true, "The topics are finished. The source no longer receives their records.", topics)
+                ? result(true, "The topics are finished. The source no longer receives their records.", topics, results)
                 : result(false, "Nothing was finished. " + Handover.CONFLICT + "; retry.", topics);
-    }
-
-    /** What arrives while the feed catches up must be sent while writes are held, so this repeats for as long as that halves. */
-    private String awaitShortBacklog(Link link, List<LinkedTopic> topics) {
-        long previousMs = Long.MAX_VALUE;
-        while (true) {
-            Deadline round = new Deadline(clock, WAIT_MS);
-            String behind = awaitFeed(link, topics);
-            long tookMs = round.elapsedMs();
-            if (!behind.isEmpty() || tookMs < SHORT_BACKLOG_MS || tookMs > previousMs / 2) {
-                return behind;
-            }
-            previousMs = tookMs;
-        }
-    }
-
-    /** Waits until the source has the records that were here at the start. Returns why it has not, or an empty string. */
-    private String awaitFeed(Link link, List<LinkedTopic> topics) {
-        String what = "waiting for the source to receive the records";
-        Deadline deadline = new Deadline(clock, WAIT_MS);
-        Map<TopicPartition, Long> targets = new HashMap<>();
-        try {
-            Set<TopicPartition> partitions =
-                    clusters.leaderEpochs(names(topics)).keySet();
-            deadline.poll(what, () -> {
-                Map<TopicPartition, Clusters.Report> reports = deadline.await(what, clusters.feeds(link));
-                List<String> pending = new ArrayList<>();
-                for (TopicPartition partition : partitions) {
-                    Clusters.Report report = reports.get(partition);
-                    if (report != null && !report.failure().isEmpty()) {
-                        throw new FreshetException(
-                                ErrorKind.INVALID, "Partition " + partition + ": " + report.failure());
-                    }
-                    if (report == null
-                            || report.reachedOffset() < targets.computeIfAbsent(partition, key -> report.endOffset())) {
-                        pending.add(partition.toString());
-                    }
-                }
-                return pending;
-            });
-            return "";
-        } catch (FreshetException e) {
-            return Sentences.of(e.getMessage()) + " See freshet link status.";
-        }
     }
 
     /** Waits for a switch or return in progress, so that a retried command reports its outcome. */
@@ -250,12 +248,12 @@ final class Commands {
         return new Handover(changes, clusters, clock, selected.link(), changes.prepare(selected.links(), topics, hold));
     }
 
-    private static String failed(List<GateResult> results) {
-        List<String> failed = results.stream()
-                .filter(result -> result.status() == GateResult.Status.FAILED)
-                .map(GateResult::gate)
-                .toList();
-        return failed.isEmpty() ? "" : "These gates failed: " + String.join(", ", failed) + ".";
+    /** Why the command must not continue; empty if it may. The gate {@code topics} can link topics that the other gates have not seen. */
+    private String failed(List<GateResult> results, Selected selected, CutoverRequest request) {
+        String failed = GateResult.failures(results);
+        return failed.isEmpty() && !names(topicsOf(changes.current(), request)).equals(names(selected.topics()))
+                ? "The topics of the link changed while the gates were evaluated; retry."
+                : failed;
     }
 
     private static CutoverResult report(
@@ -272,7 +270,12 @@ final class Commands {
     }
 
     private static CutoverResult result(boolean succeeded, String message, List<LinkedTopic> topics) {
-        return new CutoverResult(succeeded, message, names(topics), List.of(), List.of(), 0);
+        return result(succeeded, message, topics, List.of());
+    }
+
+    private static CutoverResult result(
+            boolean succeeded, String message, List<LinkedTopic> topics, List<GateResult> gates) {
+        return new CutoverResult(succeeded, message, names(topics), gates, List.of(), 0);
     }
 
     static List<String> names(List<LinkedTopic> topics) {

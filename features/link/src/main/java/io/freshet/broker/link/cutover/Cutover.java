@@ -15,7 +15,10 @@ public interface Cutover {
     /** Evaluates the gates, then switches all of the topics to this cluster, or none. */
     CompletableFuture<CutoverResult> switchOver(CutoverRequest request);
 
-    /** Returns all of the topics to the source, or none. */
+    /** Evaluates the gates for deleting this cluster's copies of the topics. */
+    CompletableFuture<CutoverResult> checkDeletion(CutoverRequest request);
+
+    /** Returns all of the topics to the source, or none, and then writes the positions of their groups there. */
     CompletableFuture<CutoverResult> returnToSource(CutoverRequest request);
 
     /** Stops the feed of switched topics for good. Accepting {@link Gate#WAY_BACK} does not wait for the feed to catch up. */

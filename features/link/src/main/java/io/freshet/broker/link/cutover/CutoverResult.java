@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * The outcome of a command.
  *
- * @param succeeded whether all gates passed (check), or all topics are in the requested phase; otherwise the command changed nothing
+ * @param succeeded whether all gates passed (check), or all topics are in the requested phase; otherwise no phase has changed,
+ *     unless a return failed only in the gate {@code groups}
  * @param message the outcome and what to do next, in whole sentences
  * @param topics the topics that the command applied to
  * @param gates empty if none were evaluated

@@ -43,6 +43,11 @@ public final class CutoverService implements LinkPart, Cutover {
     }
 
     @Override
+    public CompletableFuture<CutoverResult> checkDeletion(CutoverRequest request) {
+        return run(() -> commands.checkDeletion(request));
+    }
+
+    @Override
     public CompletableFuture<CutoverResult> switchOver(CutoverRequest request) {
         return run(() -> commands.switchOver(request));
     }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** A condition for a switch. */
+/** A condition for a {@link GatedStep}. */
 public enum Gate {
     SOURCE(false),
     TOPICS(true),
@@ -17,7 +17,8 @@ public enum Gate {
     ACCESS(true),
     CONTENT(false),
     SCHEMAS(true),
-    WAY_BACK(true);
+    WAY_BACK(true),
+    HISTORY(true);
 
     private final boolean acceptable;
 
@@ -25,7 +26,7 @@ public enum Gate {
         this.acceptable = acceptable;
     }
 
-    /** Whether a user may accept a failure, because a switch would still lose no record. */
+    /** Whether a user may accept a failure, because its findings state the consequences. */
     boolean isAcceptable() {
         return acceptable;
     }

@@ -17,4 +17,21 @@ public record GateResult(String gate, Status status, List<String> findings) {
         /** It failed, and the user accepted that. */
         ACCEPTED
     }
+
+    /** Which gates failed and how to continue, in whole sentences; empty if none did. */
+    static String failures(List<GateResult> results) {
+        List<String> failed = results.stream()
+                .filter(result -> result.status == Status.FAILED)
+                .map(GateResult::gate)
+                .toList();
+        if (failed.isEmpty()) {
+            return "";
+        }
+        boolean areAcceptable = failed.stream().map(Gate::parse).allMatch(Gate::isAcceptable);
+        return "These gates failed: " + String.join(", ", failed) + "."
+                + (areAcceptable
+                        ? " Fix the findings and retry, or accept their consequences with --accept "
+                                + String.join(",", failed) + "."
+                        : "");
+    }
 }

@@ -6,9 +6,9 @@ import io.freshet.broker.link.state.LinkedTopic;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -25,7 +25,8 @@ final class Gates {
 
     /** Finds what is wrong, in whole sentences that include what to do. */
     interface Checks {
-        CompletableFuture<List<String>> findings(Gate gate, Link link, List<LinkedTopic> topics, long quietMs);
+        CompletableFuture<List<String>> findings(
+                GatedStep step, Gate gate, Link link, List<LinkedTopic> topics, long quietMs);
     }
 
     Gates(Checks checks, Clock clock) {
@@ -33,31 +34,17 @@ final class Gates {
         this.clock = clock;
     }
 
-    List<GateResult> evaluate(Link link, List<LinkedTopic> topics, CutoverRequest request) {
+    List<GateResult> evaluate(GatedStep step, Link link, List<LinkedTopic> topics, CutoverRequest request) {
         Function<Gate, CompletableFuture<List<String>>> start = gate -> CompletableFuture.completedFuture(gate)
-                .thenCompose(same -> checks.findings(gate, link, topics, request.quietMs()));
+                .thenCompose(same -> checks.findings(step, gate, link, topics, request.quietMs()));
         Map<Gate, GateResult> results = new EnumMap<>(Gate.class);
-        // The slowest gates are first, and direct writers are last, so that the results that change are recent.
-        List<EnumSet<Gate>> rounds = List.of(
-                EnumSet.of(Gate.CONTENT, Gate.SCHEMAS),
-                EnumSet.complementOf(EnumSet.of(Gate.CONTENT, Gate.SCHEMAS, Gate.DIRECT_WRITERS)),
-                EnumSet.of(Gate.DIRECT_WRITERS));
-        for (EnumSet<Gate> round : rounds) {
-            Deadline deadline = new Deadline(clock, round.contains(Gate.CONTENT) ? CONTENT_LIMIT_MS : LIMIT_MS);
+        for (Set<Gate> round : step.rounds()) {
+            Deadline deadline = new Deadline(clock, round.contains(Gate.SCHEMAS) ? CONTENT_LIMIT_MS : LIMIT_MS);
             round.stream()
                     .collect(Collectors.toMap(gate -> gate, start))
                     .forEach((gate, findings) -> results.put(gate, result(gate, findings, deadline, request)));
         }
         return List.copyOf(results.values());
-    }
-
-    /** Only the gate {@code schemas}, which also copies them. */
-    GateResult evaluateSchemas(Link link, List<LinkedTopic> topics, CutoverRequest request) {
-        return result(
-                Gate.SCHEMAS,
-                checks.findings(Gate.SCHEMAS, link, topics, request.quietMs()),
-                new Deadline(clock, CONTENT_LIMIT_MS),
-                request);
     }
 
     private static GateResult result(
@@ -67,7 +54,8 @@ final class Gates {
             findings = Sentences.firstOf(deadline.await("evaluating the gate", check));
         } catch (FreshetException e) {
             findings = List.of(Sentences.of(e.getMessage())
-                    + " Check that the source is reachable and that the link's user has the required permissions.");
+                    + " Check that the source is reachable and that the link's user has the required permissions."
+                    + (deadline.isOver() ? " For a large link, select fewer topics with --topics." : ""));
         }
         GateResult.Status failed =
                 request.accepted().contains(gate) ? GateResult.Status.ACCEPTED : GateResult.Status.FAILED;

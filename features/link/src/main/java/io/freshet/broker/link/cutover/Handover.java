@@ -69,7 +69,7 @@ final class Handover {
             Clusters.SourceState source = readSource();
             requireAcknowledged(acknowledgedEnds, source);
             awaitEnds("copying the last records", clusters::copies, source);
-            deadline.await("copying the group offsets", clusters.copyGroupOffsets(link, names));
+
             requireUnchanged(source);
         });
     }
@@ -95,7 +95,7 @@ final class Handover {
                     "sending the last records to the source", clusters::feeds, deadline, (partition, report) -> true);
             Clusters.SourceState source = readSource();
             awaitEnds("comparing the end offsets", clusters::feeds, source);
-            deadline.await("writing the group offsets to the source", clusters.returnGroupOffsets(link, names));
+
             requireUnchanged(source);
         });
     }

@@ -120,7 +120,7 @@ record LeaderReports(
         return copy.state() == CopyStatus.State.COPYING && copy.problem().isEmpty() && copy.lagMs() < MAX_LAG_MS;
     }
 
-    private static String silent(TopicPartition partition) {
+    static String silent(TopicPartition partition) {
         return "The leader of " + partition + " did not report. Check that all brokers are running, and retry.";
     }
 

@@ -6,30 +6,21 @@ import io.freshet.broker.link.digest.Comparison;
 import io.freshet.broker.link.digest.Digests;
 import io.freshet.broker.link.follow.FollowStatus;
 import io.freshet.broker.link.follow.FollowStatuses;
-import io.freshet.broker.link.follow.GroupSync;
 import io.freshet.broker.link.schemas.SchemaFollowing;
 import io.freshet.broker.link.state.Link;
 import io.freshet.broker.link.state.LinkedTopic;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.record.TimestampType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePatternFilter;
-import org.apache.kafka.common.resource.ResourceType;
 
 /** The gates' questions to the running clusters. Thread-safe. */
 final class LiveChecks implements Gates.Checks {
@@ -44,7 +35,8 @@ final class LiveChecks implements Gates.Checks {
     }
 
     @Override
-    public CompletableFuture<List<String>> findings(Gate gate, Link link, List<LinkedTopic> topics, long quietMs) {
+    public CompletableFuture<List<String>> findings(
+            GatedStep step, Gate gate, Link link, List<LinkedTopic> topics, long quietMs) {
         List<String> names = Commands.names(topics);
         return switch (gate) {
             case SOURCE -> clusters.read(link, source -> source(source.topics(names), topics));
@@ -52,14 +44,35 @@ final class LiveChecks implements Gates.Checks {
                 new FollowStatuses(context)
                         .refresh(link.name())
                         .thenCombine(
-                                clusters.reports(link, names),
-                                (followed, reports) -> topics(followed, reports, Set.copyOf(names)));
-            case TRANSACTIONS -> clusters.read(link, source -> transactions(source, link, names));
-            case GROUPS ->
-                clusters.copyGroupOffsets(link, names)
-                        .thenCombine(clusters.unselectedGroups(link, names), LiveChecks::groups);
-            case DIRECT_WRITERS -> clusters.reports(link, names).thenApply(reports -> reports.directWriters(quietMs));
-            case ACCESS -> clusters.read(link, source -> access(source.acls(), names, this::hasPassword));
+                                step == GatedStep.SWITCH
+                                        ? clusters.reports(link, names).thenApply(LeaderReports::copying)
+                                        : CompletableFuture.completedFuture(List.<String>of()),
+                                (followed, copying) -> topics(link, followed, copying, Set.copyOf(names)));
+            case TRANSACTIONS ->
+                step == GatedStep.RETURN
+                        ? clusters.call(() -> localTransactions(names))
+                        : clusters.read(link, source -> transactions(source, link, names));
+            case GROUPS -> clusters.call(() -> groups(step, clusters.groups(link, names)));
+            case DIRECT_WRITERS ->
+                clusters.call(() -> UnreplicatedWrites.findings(
+                                context, link, clusters.leaderEpochs(names).keySet()))
+                        .thenCompose(found -> found.isEmpty()
+                                ? clusters.reports(link, names).thenApply(reports -> reports.directWriters(quietMs))
+                                : CompletableFuture.completedFuture(found));
+            case ACCESS -> clusters.read(link, source -> new AccessChecks(context, link, source).findings(names));
+            case HISTORY ->
+                step == GatedStep.RETURN
+                        ? clusters.read(
+                                link,
+                                source -> new HistoryChecks(source, clusters.local())
+                                        .beforeReturn(
+                                                names,
+                                                clusters.leaderEpochs(names).keySet()))
+                        : clusters.reports(link, names)
+                                .thenCompose(reports -> clusters.read(
+                                        link,
+                                        source -> new HistoryChecks(source, clusters.local())
+                                                .beforeDelete(topics, reports)));
             case CONTENT ->
                 new Digests(context)
                         .compare(link.name(), names, Digests.Scope.SAMPLE)
@@ -98,14 +111,27 @@ final class LiveChecks implements Gates.Checks {
                         + ". Grant it in the source.");
     }
 
-    private static List<String> topics(FollowStatus followed, LeaderReports reports, Set<String> names) {
+    /** A selected topic that is not linked counts for every command, because no later one would include it. */
+    private List<String> topics(Link link, FollowStatus followed, List<String> copying, Set<String> names) {
+        Set<String> others =
+                new HashSet<>(Commands.names(context.store().current().topicsOf(link.name())));
+        others.removeAll(names);
         Stream<String> problems = followed.problems().stream()
-                .filter(problem -> problem.subject() == FollowStatus.Subject.SOURCE
-                        || (problem.subject() == FollowStatus.Subject.TOPIC
-                                && (problem.name().isEmpty() || names.contains(problem.name()))))
+                .filter(problem -> switch (problem.subject()) {
+                    case SOURCE, TOPIC, CONFLICT -> !others.contains(problem.name());
+                    case GROUP, ACL, QUOTA -> false;
+                })
                 .map(problem ->
                         (problem.name().isEmpty() ? "" : problem.name() + ": ") + Sentences.of(problem.message()));
-        return Stream.concat(problems, reports.copying().stream()).toList();
+        return Stream.concat(problems, copying.stream()).toList();
+    }
+
+    private List<String> localTransactions(List<String> names) {
+        List<String> ids = clusters.local().transactionsIn(names);
+        return ids.isEmpty()
+                ? List.of()
+                : List.of("These transactional IDs are writing to the topics: " + Sentences.list(ids)
+                        + ". Stop their producers, and start them at the source after the return.");
     }
 
     private List<String> transactions(SourceReader source, Link link, List<String> names) {
@@ -131,53 +157,21 @@ final class LiveChecks implements Gates.Checks {
         return found;
     }
 
-    private static List<String> groups(GroupSync.Result result, Set<String> unselected) {
-        List<String> found = new ArrayList<>();
-        if (!unselected.isEmpty()) {
-            found.add(
-                    "The offsets of these groups, which read the topics, are not copied: " + Sentences.list(unselected)
-                            + ". Select them with freshet link add --groups, or add --accept groups.");
-        }
-        new TreeSet<>(result.onBothSides())
-                .forEach(
-                        group -> found.add(
-                                "Group " + group
-                                        + " has members in both clusters, so it reads records twice. Stop its members in one of them."));
-        new TreeMap<>(result.outside())
-                .forEach((group, topics) -> found.add("Group " + group + " also reads " + Sentences.list(topics)
-                        + ". Switch these topics together, or add --accept groups."));
-        return found;
-    }
-
-    /** Only SCRAM credentials are stored in the cluster, so other users cannot be verified. */
-    static List<String> access(Collection<AclBinding> acls, List<String> topics, Predicate<String> hasPassword) {
-        List<ResourcePatternFilter> filters = topics.stream()
-                .map(topic -> new ResourcePatternFilter(ResourceType.TOPIC, topic, PatternType.MATCH))
-                .toList();
-        return acls.stream()
-                .filter(acl -> acl.entry().permissionType() == AclPermissionType.ALLOW)
-                .filter(acl -> filters.stream().anyMatch(filter -> filter.matches(acl.pattern())))
-                .map(acl -> acl.entry().principal())
-                .distinct()
-                .filter(principal -> !principal.equals("User:*") && !principal.equals("User:ANONYMOUS"))
-                .filter(principal ->
-                        !(principal.startsWith("User:") && hasPassword.test(principal.substring("User:".length()))))
-                .sorted()
-                .map(principal -> principal + " has access to the topics in the source, but no SCRAM credentials here."
-                        + " Create them, or add --accept access if it authenticates in another way.")
-                .toList();
-    }
-
-    private boolean hasPassword(String user) {
-        return context.broker().metadata().image().scram().mechanisms().values().stream()
-                .anyMatch(users -> users.containsKey(user));
+    private static List<String> groups(GatedStep step, GroupChecks checks) {
+        return switch (step) {
+            case SWITCH -> checks.beforeSwitch();
+            case FINISH -> checks.beforeFinish();
+            case DELETE -> checks.beforeDelete();
+            case RETURN, RETURN_GROUPS -> checks.writeToSource();
+        };
     }
 
     private static List<String> content(List<Comparison> comparisons) {
         return comparisons.stream()
                 .filter(comparison -> !comparison.matches())
                 .map(comparison ->
-                        comparison.topic() + "-" + comparison.partition() + ": " + Sentences.of(comparison.problem()))
+                        comparison.topic() + "-" + comparison.partition() + ": " + Sentences.of(comparison.problem())
+                                + " If this persists, delete the topic in this cluster, so that it is copied again.")
                 .toList();
     }
 

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
@@ -111,8 +112,7 @@ final class LiveClusters implements Clusters {
 
     <T> CompletableFuture<T> read(Link link, Function<SourceReader, T> question) {
         Clock clock = context.broker().services().clock();
-        return CompletableFuture.supplyAsync(
-                () -> question.apply(new SourceReader(context.sources().admin(link), link, clock)), calls);
+        return call(() -> question.apply(new SourceReader(context.sources().admin(link), link, clock)));
     }
 
     @Override
@@ -121,13 +121,8 @@ final class LiveClusters implements Clusters {
     }
 
     @Override
-    public CompletableFuture<GroupSync.Result> copyGroupOffsets(Link link, List<String> topics) {
-        return CompletableFuture.supplyAsync(() -> groups.now(link, Set.copyOf(topics)), calls);
-    }
-
-    @Override
-    public CompletableFuture<GroupSync.Result> returnGroupOffsets(Link link, List<String> topics) {
-        return CompletableFuture.supplyAsync(() -> groups.toSource(link, Set.copyOf(topics)), calls);
+    public CompletableFuture<List<String>> limitGroupOffsets(Map<TopicPartition, Long> ends) {
+        return call(() -> GroupChecks.limit(groups, ends));
     }
 
     @Override
@@ -135,8 +130,18 @@ final class LiveClusters implements Clusters {
         return reports(link, topics).thenApply(LeaderReports::losses);
     }
 
-    CompletableFuture<Set<String>> unselectedGroups(Link link, List<String> topics) {
-        return CompletableFuture.supplyAsync(() -> groups.unselected(link, Set.copyOf(topics)), calls);
+    GroupChecks groups(Link link, List<String> topics) {
+        return new GroupChecks(context, groups, link, Set.copyOf(topics));
+    }
+
+    /** It may block. */
+    ClusterReader local() {
+        return new ClusterReader(
+                groups.local(), "this cluster", context.broker().services().clock());
+    }
+
+    <T> CompletableFuture<T> call(Supplier<T> blocking) {
+        return CompletableFuture.supplyAsync(blocking, calls);
     }
 
     CompletableFuture<LeaderReports> reports(Link link, List<String> topics) {

@@ -17,33 +17,28 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeProducersResult;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.admin.TransactionListing;
-import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Reads the state of topics in a source. It blocks. */
-final class SourceReader {
-    private static final long TIMEOUT_MS = 10_000;
+final class SourceReader extends ClusterReader {
 
     private final Admin admin;
     private final Link link;
     private final Clock clock;
 
     SourceReader(Admin admin, Link link, Clock clock) {
+        super(admin, "the source", clock);
         this.admin = admin;
         this.link = link;
         this.clock = clock;
@@ -72,19 +67,13 @@ final class SourceReader {
 
     /** The topics that the source stores in message format v0 or v1. From version 3.0 on, Kafka usually ignores the setting. */
     List<String> inOldFormat(List<String> names) {
-        var resources = names.stream()
-                .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
-                .toList();
         List<String> old = new ArrayList<>();
-        get(
-                        "reading the source's topic configurations",
-                        admin.describeConfigs(resources).all())
-                .forEach((topic, config) -> {
-                    ConfigEntry format = config.get("message.format.version");
-                    if (format != null && String.valueOf(format.value()).matches("0\\.(8|9|10)\\b.*")) {
-                        old.add(topic.name());
-                    }
-                });
+        configs(names).forEach((topic, config) -> {
+            ConfigEntry format = config.get("message.format.version");
+            if (format != null && String.valueOf(format.value()).matches("0\\.(8|9|10)\\b.*")) {
+                old.add(topic);
+            }
+        });
         return old;
     }
 
@@ -98,17 +87,15 @@ final class SourceReader {
 
     Clusters.SourceState state(List<String> names) {
         Map<String, String> ids = new HashMap<>();
-        Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+        Set<TopicPartition> partitions = new HashSet<>();
         topics(names).forEach((name, topic) -> {
             ids.put(name, idOf(topic));
-            topic.partitions()
-                    .forEach(partition ->
-                            latest.put(new TopicPartition(name, partition.partition()), OffsetSpec.latest()));
+            topic.partitions().forEach(partition -> partitions.add(new TopicPartition(name, partition.partition())));
         });
         // In this order, a write between the two requests does not look like an open transaction.
-        Map<TopicPartition, Long> ends = offsets(latest, IsolationLevel.READ_UNCOMMITTED);
+        Map<TopicPartition, Long> ends = offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
         Set<TopicPartition> inTransaction = new HashSet<>();
-        offsets(latest, IsolationLevel.READ_COMMITTED).forEach((partition, stable) -> {
+        offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED).forEach((partition, stable) -> {
             if (stable < ends.merge(partition, stable, Math::max)) {
                 inTransaction.add(partition);
             }
@@ -120,42 +107,6 @@ final class SourceReader {
         return topic.topicId() == null || topic.topicId().equals(Uuid.ZERO_UUID)
                 ? ""
                 : topic.topicId().toString();
-    }
-
-    private Map<TopicPartition, Long> offsets(Map<TopicPartition, OffsetSpec> specs, IsolationLevel isolation) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        get(
-                        "reading the source's offsets",
-                        admin.listOffsets(specs, new ListOffsetsOptions(isolation))
-                                .all())
-                .forEach((partition, found) -> {
-                    if (found.offset() < 0) {
-                        throw new FreshetException(
-                                ErrorKind.UNAVAILABLE, "The source returned no end offset for " + partition);
-                    }
-                    offsets.put(partition, found.offset());
-                });
-        return offsets;
-    }
-
-    /** The IDs of the ongoing transactions that include one of the topics. Empty before Kafka 3.0, which cannot list them. */
-    List<String> transactionsIn(List<String> names) {
-        String what = "listing the source's transactions";
-        var ongoing = new ListTransactionsOptions().filterStates(List.of(TransactionState.ONGOING));
-        List<String> ids =
-                getUnless(
-                                UnsupportedVersionException.class,
-                                what,
-                                admin.listTransactions(ongoing).all())
-                        .stream()
-                        .map(TransactionListing::transactionalId)
-                        .toList();
-        Set<String> topics = Set.copyOf(names);
-        return get(what, admin.describeTransactions(ids).all()).entrySet().stream()
-                .filter(entry -> entry.getValue().topicPartitions().stream()
-                        .anyMatch(partition -> topics.contains(partition.topic())))
-                .map(Map.Entry::getKey)
-                .toList();
     }
 
     /**
@@ -205,22 +156,5 @@ final class SourceReader {
             shortest = Math.min(shortest, clock.nanoTime() - start);
         }
         return Math.max(1, shortest);
-    }
-
-    private <T> Collection<T> getUnless(
-            Class<? extends Exception> absent, String what, KafkaFuture<? extends Collection<T>> future) {
-        try {
-            return get(what, future);
-        } catch (FreshetException e) {
-            if (absent.isInstance(e.getCause())) {
-                return List.of();
-            }
-            throw e;
-        }
-    }
-
-    private <T> T get(String what, KafkaFuture<T> future) {
-        return new Deadline(clock, TIMEOUT_MS)
-                .await(what, future.toCompletionStage().toCompletableFuture());
     }
 }

@@ -97,11 +97,10 @@ public final class DigestService implements LinkPart {
                 .log(id(progress))
                 .orElseThrow(() -> new FreshetException(ErrorKind.UNAVAILABLE, "The leader is changing; retry"));
         boolean isCompacted = log.config().compact;
-        // Only records in objects can have been compacted here.
+        // The source may have compacted under an earlier policy. Here, only records in objects can be compacted.
         return new LeaderComparison(
                 log,
-                new RecordComparer(
-                        isCompacted, entry -> isCompacted && entry.record().offset() < log.committedEndOffset()),
+                new RecordComparer(true, entry -> isCompacted && entry.record().offset() < log.committedEndOffset()),
                 progress);
     }
 

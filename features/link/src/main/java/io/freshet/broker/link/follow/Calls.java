@@ -4,8 +4,10 @@ package io.freshet.broker.link.follow;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -44,5 +46,11 @@ final class Calls {
             }
         });
         return values;
+    }
+
+    /** The results in the same order. It does not block. */
+    static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> results) {
+        return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
     }
 }

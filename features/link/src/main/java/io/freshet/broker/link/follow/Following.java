@@ -36,9 +36,9 @@ public final class Following implements LinkPart {
 
     private final LinkContext context;
     private final Clusters clusters;
-    private final LocalCommits commits;
+    private final GroupPasses passes;
     private final GroupSync groups;
-    private final FirstMembers firstMembers;
+
     private final Clock clock;
     private final int nodeId;
     private final ExecutorService pool = Threads.pool("link-follow", 4, 1_000);
@@ -66,9 +66,9 @@ public final class Following implements LinkPart {
     public Following(LinkContext context) {
         this.context = context;
         clusters = new Clusters(context);
-        commits = new LocalCommits(context.broker(), clusters);
-        groups = new GroupSync(context, clusters, commits);
-        firstMembers = new FirstMembers(context, groups);
+        passes = new GroupPasses(context, clusters);
+        groups = new GroupSync(context, clusters, passes);
+        new GroupPositions(context, passes).register();
         clock = context.broker().services().clock();
         nodeId = context.broker().config().nodeId();
         context.broker().endpoints().questions().add(FollowStatuses.SUBJECT, this::answer);
@@ -128,7 +128,7 @@ public final class Following implements LinkPart {
                     "follow the topics",
                     () -> new TopicRound(context, clusters, link, findings).run(source));
             new AccessRound(context, clusters, link, findings).run(source);
-            findings.attempt(Subject.GROUP, "copy group offsets", () -> groups.follow(link, source, findings));
+            findings.attempt(Subject.GROUP, "copy group offsets", () -> groups.follow(link, findings));
         } catch (RuntimeException e) {
             findings.problem(Subject.SOURCE, "", String.valueOf(e.getMessage()));
         }
@@ -167,8 +167,7 @@ public final class Following implements LinkPart {
         }
         pool.shutdownNow();
         Threads.stop(pool, Duration.ofSeconds(5));
-        firstMembers.close();
-        commits.close();
+        passes.close();
         clusters.close();
     }
 }

@@ -2,154 +2,170 @@
 package io.freshet.broker.link.follow;
 
 import io.freshet.common.FreshetException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.AlterShareGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
-import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.coordinator.group.Group.GroupType;
 
-/** The consumer groups of one cluster. Every method blocks. */
+/** The groups of one cluster. Methods that do not return a future block. */
 record Groups(Admin admin) {
-    /** The selected groups that can have offsets, and whether each has members. */
-    Map<String, Boolean> list(Predicate<String> isSelected) {
-        Map<String, Boolean> groups = new HashMap<>();
+    /** All groups, and whether each has members. */
+    Map<Group, Boolean> list() {
+        Map<Group, Boolean> groups = new HashMap<>();
         Set<String> withoutState = new HashSet<>();
         for (GroupListing group : Calls.await(admin.listGroups(new ListGroupsOptions().timeoutMs(Calls.TIMEOUT_MS))
                 .all())) {
-            if (isSelected.test(group.groupId()) && !group.type().equals(Optional.of(GroupType.SHARE))) {
-                GroupState state = group.groupState().orElse(GroupState.UNKNOWN);
-                groups.put(group.groupId(), state != GroupState.EMPTY && state != GroupState.DEAD);
-                // Kafka lists states from version 2.6 on.
-                if (state == GroupState.UNKNOWN && Set.of("", "consumer").contains(group.protocol())) {
-                    withoutState.add(group.groupId());
-                }
+            GroupState state = group.groupState().orElse(GroupState.UNKNOWN);
+            groups.put(
+                    new Group(group.groupId(), group.type().equals(Optional.of(GroupType.SHARE))),
+                    state != GroupState.EMPTY && state != GroupState.DEAD);
+            // Kafka lists states from version 2.6 on.
+            if (state == GroupState.UNKNOWN && Set.of("", "consumer").contains(group.protocol())) {
+                withoutState.add(group.groupId());
             }
         }
-        withoutMembers(withoutState).forEach(group -> groups.put(group, false));
+        describe(withoutState)
+                .forEach((name, group) ->
+                        groups.put(new Group(name, false), !group.members().isEmpty()));
         return groups;
     }
 
-    /** Includes groups that do not exist or are not consumer groups. */
-    Set<String> withoutMembers(Set<String> groups) {
-        Set<String> empty = new HashSet<>(groups);
+    /** Leaves out what is no consumer group, or may not be described. */
+    private Map<String, ConsumerGroupDescription> describe(Collection<String> groups) {
         var results =
                 admin.describeConsumerGroups(groups, new DescribeConsumerGroupsOptions().timeoutMs(Calls.TIMEOUT_MS));
-        Calls.each(results.describedGroups(), (group, e) -> {
-                    if (!(e.getCause() instanceof GroupIdNotFoundException)) {
-                        throw e;
-                    }
-                })
-                .forEach((group, description) -> {
-                    if (!description.members().isEmpty()) {
-                        empty.remove(group);
-                    }
-                });
-        return empty;
+        return Calls.each(results.describedGroups(), (group, e) -> {
+            if (!(e.getCause() instanceof GroupIdNotFoundException
+                    || e.getCause() instanceof IllegalArgumentException
+                    || e.getCause() instanceof GroupAuthorizationException)) {
+                throw e;
+            }
+        });
     }
 
-    /** Asks for all partitions, which {@link FirstMembers} never delays. */
-    Map<String, Map<TopicPartition, OffsetAndMetadata>> offsets(
-            Set<String> groups, BiConsumer<String, FreshetException> onFailure) {
-        if (groups.isEmpty()) {
-            return Map.of();
-        }
-        var result = admin.listConsumerGroupOffsets(
-                groups.stream().collect(Collectors.toMap(group -> group, group -> new ListConsumerGroupOffsetsSpec())),
+    /** The groups that have members and read one of the topics, by their assignments or else by their offsets. */
+    Set<Group> readers(Set<String> topics) {
+        Map<Group, Boolean> active = list();
+        active.values().removeIf(hasMembers -> !hasMembers);
+        Set<Group> readers = new HashSet<>();
+        describe(active.keySet().stream()
+                        .filter(group -> !group.isShare())
+                        .map(Group::name)
+                        .toList())
+                .forEach((name, group) -> {
+                    if (group.members().stream()
+                            .flatMap(member -> member.assignment().topicPartitions().stream())
+                            .anyMatch(partition -> topics.contains(partition.topic()))) {
+                        readers.add(new Group(name, false));
+                    } else if (group.groupState() == GroupState.STABLE) {
+                        active.remove(new Group(name, false));
+                    }
+                });
+        readers.addAll(withOffsets(active.keySet(), topics));
+        return readers;
+    }
+
+    Set<Group> withOffsets(Set<Group> groups, Set<String> topics) {
+        var offsets = offsets(groups, (group, error) -> {
+            throw error;
+        });
+        offsets.values()
+                .removeIf(own -> own.keySet().stream().noneMatch(partition -> topics.contains(partition.topic())));
+        return offsets.keySet();
+    }
+
+    /** Asks for all partitions, which {@link GroupPositions} never delays. A share group's offsets are its start offsets. */
+    Map<Group, Map<TopicPartition, OffsetAndMetadata>> offsets(
+            Set<Group> groups, BiConsumer<Group, FreshetException> onFailure) {
+        var committed = admin.listConsumerGroupOffsets(
+                specs(groups, false, ListConsumerGroupOffsetsSpec::new),
                 new ListConsumerGroupOffsetsOptions().timeoutMs(Calls.TIMEOUT_MS));
-        var offsets = Calls.each(
-                groups.stream().collect(Collectors.toMap(group -> group, result::partitionsToOffsetAndMetadata)),
-                onFailure);
-        offsets.replaceAll((group, committed) -> committed.entrySet().stream()
-                .filter(entry -> entry.getValue() != null)
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+        var shared = admin.listShareGroupOffsets(
+                specs(groups, true, ListShareGroupOffsetsSpec::new),
+                new ListShareGroupOffsetsOptions().timeoutMs(Calls.TIMEOUT_MS));
+        Map<Group, Future<Map<TopicPartition, OffsetAndMetadata>>> results = new HashMap<>();
+        for (Group group : groups) {
+            results.put(
+                    group,
+                    group.isShare()
+                            ? shared.partitionsToOffsetInfo(group.name())
+                                    .thenApply(all -> present(all, start -> new OffsetAndMetadata(start.startOffset())))
+                            : committed
+                                    .partitionsToOffsetAndMetadata(group.name())
+                                    .thenApply(all -> present(all, offset -> offset)));
+        }
+        Map<Group, Map<TopicPartition, OffsetAndMetadata>> offsets = new HashMap<>();
+        offsets.putAll(Calls.each(results, (group, e) -> {
+            if (e.getCause() instanceof GroupIdNotFoundException
+                    || (group.isShare() && e.getCause() instanceof UnsupportedVersionException)) {
+                offsets.put(group, Map.of());
+            } else {
+                onFailure.accept(group, e);
+            }
+        }));
         return offsets;
     }
 
-    /** The high watermarks; partitions that do not respond are left out. */
-    Map<TopicPartition, Long> ends(Set<TopicPartition> partitions) {
-        var result = admin.listOffsets(
-                partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest())),
-                new ListOffsetsOptions().timeoutMs(Calls.TIMEOUT_MS));
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        Calls.each(
-                        partitions.stream().collect(Collectors.toMap(partition -> partition, result::partitionResult)),
-                        (partition, e) -> {})
-                .forEach((partition, end) -> ends.put(partition, end.offset()));
-        return ends;
+    private static <T> Map<String, T> specs(Set<Group> groups, boolean isShare, Supplier<T> spec) {
+        return groups.stream()
+                .filter(group -> group.isShare() == isShare)
+                .collect(Collectors.toMap(Group::name, group -> spec.get()));
     }
 
-    /** An offset without a leader epoch, because the epochs of two clusters are unrelated. */
-    record Commit(String group, String topic, int partition, long offset, String metadata) {
-        TopicPartition topicPartition() {
-            return new TopicPartition(topic, partition);
-        }
-
-        boolean isAheadOf(Map<TopicPartition, OffsetAndMetadata> committed) {
-            OffsetAndMetadata present = committed.get(topicPartition());
-            return present == null || present.offset() < offset;
-        }
+    private static <T, R> Map<TopicPartition, R> present(Map<TopicPartition, T> all, Function<T, R> convert) {
+        return all.entrySet().stream()
+                .filter(entry -> entry.getValue() != null)
+                .collect(Collectors.toMap(Map.Entry::getKey, entry -> convert.apply(entry.getValue())));
     }
 
-    /** @param withMembers groups whose coordinator rejected the commit because they have members */
-    record Rejections(Set<String> withMembers, Map<String, String> errors) {}
-
-    /** Commits those offsets that are ahead of the committed ones. */
-    Rejections raise(List<Commit> commits) {
-        return raise(commits, this::commit);
-    }
-
-    CompletableFuture<Void> commit(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
-        return admin.alterConsumerGroupOffsets(
-                        group, offsets, new AlterConsumerGroupOffsetsOptions().timeoutMs(Calls.TIMEOUT_MS))
-                .all()
+    /** Fails with the error of a partition, which the result for all partitions would hide. */
+    CompletableFuture<Void> commit(Group group, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        Function<TopicPartition, KafkaFuture<Void>> results = group.isShare()
+                ? admin.alterShareGroupOffsets(
+                        group.name(),
+                        present(offsets, OffsetAndMetadata::offset),
+                        new AlterShareGroupOffsetsOptions().timeoutMs(Calls.TIMEOUT_MS))::partitionResult
+                : admin.alterConsumerGroupOffsets(
+                                group.name(),
+                                offsets,
+                                new AlterConsumerGroupOffsetsOptions().timeoutMs(Calls.TIMEOUT_MS))::partitionResult;
+        return KafkaFuture.allOf(offsets.keySet().stream().map(results).toArray(KafkaFuture<?>[]::new))
                 .toCompletionStage()
                 .toCompletableFuture();
     }
 
-    Rejections raise(
-            List<Commit> commits, BiFunction<String, Map<TopicPartition, OffsetAndMetadata>, Future<Void>> committer) {
-        Rejections rejections = new Rejections(new HashSet<>(), new HashMap<>());
-        BiConsumer<String, FreshetException> onFailure = (group, e) -> {
-            if (e.getCause() instanceof UnknownMemberIdException) {
-                rejections.withMembers.add(group);
-            } else {
-                rejections.errors.put(group, String.valueOf(e.getMessage()));
-            }
-        };
-        var present = offsets(commits.stream().map(Commit::group).collect(Collectors.toSet()), onFailure);
-        Map<String, Map<TopicPartition, OffsetAndMetadata>> ahead = new HashMap<>();
-        for (Commit commit : commits) {
-            Map<TopicPartition, OffsetAndMetadata> committed = present.get(commit.group);
-            if (committed != null && commit.isAheadOf(committed)) {
-                ahead.computeIfAbsent(commit.group, group -> new HashMap<>())
-                        .put(commit.topicPartition(), new OffsetAndMetadata(commit.offset, commit.metadata));
-            }
-        }
-        Map<String, Future<Void>> results = new HashMap<>();
-        ahead.forEach((group, offsets) -> results.put(group, committer.apply(group, offsets)));
-        Calls.each(results, onFailure);
-        return rejections;
+    /** Whether a commit failed because the group has members. */
+    static boolean hasMembers(FreshetException failure) {
+        return failure.getCause() instanceof UnknownMemberIdException
+                || failure.getCause() instanceof GroupNotEmptyException;
     }
 }

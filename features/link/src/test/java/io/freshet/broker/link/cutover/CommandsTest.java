@@ -4,6 +4,7 @@ package io.freshet.broker.link.cutover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.broker.link.state.LinkedTopic;
 import io.freshet.broker.link.state.Phase;
 import java.util.List;
 import java.util.Set;
@@ -20,14 +21,14 @@ class CommandsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "HISTORY")
     void aGateThatCannotBeEvaluatedPreventsTheSwitch(Gate gate) {
         FakeClusters fake = new FakeClusters(Phase.COPYING);
         fake.findings.put(gate, CompletableFuture.failedFuture(new IllegalStateException("no route")));
 
         assertThat(fake.commands.check(ALL).succeeded()).isFalse();
         assertThat(fake.commands.switchOver(ALL).message())
-                .isEqualTo("Nothing was switched. These gates failed: " + gate.label() + ".");
+                .startsWith("Nothing was switched. These gates failed: " + gate.label() + ".");
         assertThat(fake.steps).isEmpty();
 
         if (Set.of(Gate.SOURCE, Gate.TRANSACTIONS, Gate.DIRECT_WRITERS, Gate.CONTENT)
@@ -73,7 +74,7 @@ class CommandsTest {
         CutoverResult result = fake.commands.switchOver(new CutoverRequest("old", List.of(), 0, Set.of(), true));
 
         assertThat(result.warnings()).hasSize(2).contains("Some are missing.");
-        assertThat(fake.steps).containsOnly("swap", "writes", "losses");
+        assertThat(fake.steps).containsOnly("copies", "swap", "writes", "losses", "limit groups");
         assertThat(fake.commands.returnToSource(ALL).message()).contains("no way back");
         assertThat(fake.phases()).containsOnly(Phase.SWITCHED);
         assertThat(fake.commands.finish(ALL).succeeded()).isTrue();
@@ -127,5 +128,30 @@ class CommandsTest {
         assertThat(fake.steps).doesNotContain("swap");
         assertThat(fake.commands.finish(accepting(Gate.WAY_BACK)).succeeded()).isTrue();
         assertThat(fake.phases()).containsOnly(Phase.FINISHED);
+    }
+
+    @Test
+    void aReturnFailsUntilTheSourceHasThePositionsOfTheGroups() {
+        FakeClusters fake = new FakeClusters(Phase.SWITCHED);
+        fake.findings.put(Gate.GROUPS, FakeClusters.done(List.of("Not written.")));
+        assertThat(fake.commands.returnToSource(ALL).message()).contains("The topics are returned", "--accept groups");
+        assertThat(fake.commands.returnToSource(ALL).succeeded()).isFalse();
+        fake.findings.clear();
+        assertThat(fake.commands.returnToSource(ALL).succeeded()).isTrue();
+    }
+
+    @Test
+    void aTopicThatIsLinkedDuringTheGatesFailsTheCheck() {
+        FakeClusters fake = new FakeClusters(Phase.COPYING);
+        Gates linking = new Gates(
+                (step, gate, link, topics, quietMs) -> fake.store
+                        .change(fake.store.current())
+                        .put(LinkedTopic.copying("c", "old", "id", 0))
+                        .commit()
+                        .thenApply(done -> List.of()),
+                fake);
+        Commands commands = new Commands(fake.changes, fake, linking, fake);
+        assertThat(commands.check(ALL).succeeded()).isFalse();
+        assertThat(commands.check(ALL).succeeded()).isTrue();
     }
 }

@@ -37,7 +37,7 @@ final class FakeClusters implements Clusters, Clock {
     final Commands commands = new Commands(
             changes,
             this,
-            new Gates((gate, link, topics, quietMs) -> findings.getOrDefault(gate, done(List.of())), this),
+            new Gates((step, gate, link, topics, quietMs) -> findings.getOrDefault(gate, done(List.of())), this),
             this);
     final Map<TopicPartition, Integer> leaders = new HashMap<>(Map.of(A, 0, B, 0));
     final Map<TopicPartition, Long> localEnds = new HashMap<>(Map.of(A, 10L, B, 20L));
@@ -162,15 +162,9 @@ final class FakeClusters implements Clusters, Clock {
     }
 
     @Override
-    public CompletableFuture<?> copyGroupOffsets(Link link, List<String> topics) {
-        step("groups from source");
-        return done(true);
-    }
-
-    @Override
-    public CompletableFuture<?> returnGroupOffsets(Link link, List<String> topics) {
-        step("groups to source");
-        return done(true);
+    public CompletableFuture<List<String>> limitGroupOffsets(Map<TopicPartition, Long> ends) {
+        step("limit groups");
+        return done(List.of());
     }
 
     @Override

@@ -75,7 +75,7 @@ class FindingsTest {
     void usersWithAccessToTheTopicsNeedCredentials() {
         List<AclBinding> acls =
                 List.of(allow("known", "ord"), allow("unknown", "ord"), allow("*", "ord"), allow("other", "pay"));
-        assertThat(LiveChecks.access(acls, List.of("orders"), "known"::equals))
+        assertThat(AccessChecks.access(acls, List.of("orders"), "known"::equals))
                 .singleElement()
                 .asString()
                 .startsWith("User:unknown ");

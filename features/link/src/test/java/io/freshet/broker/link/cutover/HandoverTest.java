@@ -24,8 +24,8 @@ class HandoverTest {
     private static final CutoverRequest ALL = CutoverRequest.of("old", List.of());
 
     enum Move {
-        SWITCH(Phase.COPYING, Phase.SWITCHED, "swap,writes,source,copies,groups from source,source,swap"),
-        RETURN(Phase.SWITCHED, Phase.COPYING, "feeds,swap,writes,feeds,source,feeds,groups to source,source,swap");
+        SWITCH(Phase.COPYING, Phase.SWITCHED, "swap,writes,source,copies,source,swap"),
+        RETURN(Phase.SWITCHED, Phase.COPYING, "feeds,swap,writes,feeds,source,feeds,source,swap");
 
         final Phase from;
         final Phase to;
@@ -164,7 +164,7 @@ class HandoverTest {
         fake.sourceEnds.put(FakeClusters.B, 25L);
         fake.before(5, () -> fake.localEnds.put(FakeClusters.B, 25L));
         Move.SWITCH.assertOutcome(fake, true);
-        assertThat(fake.steps).containsSequence("copies", "copies", "copies", "groups from source");
+        assertThat(fake.steps).containsSequence("copies", "copies", "copies", "source");
     }
 
     @ParameterizedTest

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.link.follow;
+
+import io.freshet.broker.api.ApiRouter;
+import io.freshet.broker.api.DelegatingRequest;
+import io.freshet.broker.api.Replies;
+import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.link.context.LinkContext;
+import io.freshet.broker.link.state.Link;
+import io.freshet.broker.link.state.LinkStore;
+import io.freshet.broker.link.state.LinkedTopic;
+import io.freshet.broker.link.state.Links;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.protocol.KafkaRequest;
+import io.freshet.protocol.RequestHandler;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
+import org.apache.kafka.common.requests.JoinGroupRequest;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
+import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.image.TopicImage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares a group's offsets with the source's whenever a consumer asks where to continue in a linked topic, whether or not the link
+ * selects the group. While the position is unknown, the consumer gets a retriable error. Thread-safe; never blocks.
+ */
+final class GroupPositions {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupPositions.class);
+    private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final LinkStore store;
+    private final FeatureContext broker;
+    private final GroupPasses passes;
+    private final Map<List<String>, Predicate<String>> matchers = new ConcurrentHashMap<>();
+    private volatile long nextWarningNs;
+
+    /** The outcome for one link, and the topics of that link that a request has. */
+    private record Compared(Link link, List<LinkedTopic> topics, GroupOutcome outcome) {}
+
+    GroupPositions(LinkContext context, GroupPasses passes) {
+        this.store = context.store();
+        this.broker = context.broker();
+        this.passes = passes;
+        nextWarningNs = broker.services().clock().nanoTime();
+    }
+
+    void register() {
+        ApiRouter router = broker.endpoints().kafka();
+        for (ApiKeys api : List.of(
+                ApiKeys.JOIN_GROUP,
+                ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                ApiKeys.STREAMS_GROUP_HEARTBEAT,
+                ApiKeys.SHARE_GROUP_HEARTBEAT)) {
+            router.delay(api, this::beforeJoin);
+        }
+        router.wrap(ApiKeys.OFFSET_FETCH, handler -> request -> fetchOffsets(request, handler));
+        broker.topics().shareStarts().accept(this::shareStart);
+    }
+
+    /** This is the last chance to commit the offsets, because a coordinator rejects that for a group with members. */
+    private @Nullable CompletableFuture<Void> beforeJoin(KafkaRequest request) {
+        Links links = store.current();
+        Group group = links.isEmpty() ? null : joined(request.body());
+        if (group == null || !mayDescribe(request, ResourceType.GROUP, group.name())) {
+            return null;
+        }
+        return CompletableFuture.allOf(links.all().stream()
+                .filter(link -> isSelected(link, group)
+                        && links.topicsOf(link.name()).stream().anyMatch(GroupSync::isFollowed))
+                .map(link -> passes.compare(link, group))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static @Nullable Group joined(AbstractRequest body) {
+        if (body instanceof JoinGroupRequest join && join.data().memberId().isEmpty()) {
+            return new Group(join.data().groupId(), false);
+        } else if (body instanceof ConsumerGroupHeartbeatRequest beat
+                && beat.data().memberEpoch() == 0) {
+            return new Group(beat.data().groupId(), false);
+        } else if (body instanceof StreamsGroupHeartbeatRequest beat
+                && beat.data().memberEpoch() == 0) {
+            return new Group(beat.data().groupId(), false);
+        } else if (body instanceof ShareGroupHeartbeatRequest beat
+                && beat.data().memberEpoch() == 0) {
+            return new Group(beat.data().groupId(), true);
+        }
+        return null;
+    }
+
+    private void fetchOffsets(KafkaRequest request, RequestHandler handler) {
+        Links links = store.current();
+        OffsetFetchRequest body = (OffsetFetchRequest) request.body();
+        List<CompletableFuture<Compared>> comparisons = new ArrayList<>();
+        for (OffsetFetchRequestGroup group : links.isEmpty() ? List.<OffsetFetchRequestGroup>of() : body.groups()) {
+            if (!OffsetFetchRequest.requestAllOffsets(group)
+                    && mayDescribe(request, ResourceType.GROUP, group.groupId())) {
+                comparisons.addAll(compare(
+                        links,
+                        new Group(group.groupId(), false),
+                        group.topics().stream()
+                                .map(topic -> nameOf(topic.name(), topic.topicId()))
+                                .filter(name -> mayDescribe(request, ResourceType.TOPIC, name))));
+            }
+        }
+        if (comparisons.isEmpty()) {
+            handler.handle(request);
+            return;
+        }
+        Calls.all(comparisons)
+                .thenAccept(all -> handler.handle(new DelegatingRequest(request) {
+                    @Override
+                    public void respond(AbstractResponse stored) {
+                        Replies.whenDone(
+                                request,
+                                CompletableFuture.completedFuture(all),
+                                known -> completed(body, (OffsetFetchResponse) stored, known));
+                    }
+                }))
+                .exceptionally(error -> {
+                    Replies.fail(request, error);
+                    return null;
+                });
+    }
+
+    private List<CompletableFuture<Compared>> compare(Links links, Group group, Stream<String> topics) {
+        List<CompletableFuture<Compared>> comparisons = new ArrayList<>();
+        topics.distinct()
+                .flatMap(name -> Stream.ofNullable(links.topic(name)))
+                .filter(GroupSync::isFollowed)
+                .collect(Collectors.groupingBy(LinkedTopic::link))
+                .forEach((name, own) -> links.link(name)
+                        .ifPresent(link -> comparisons.add(
+                                passes.compare(link, group).thenApply(outcome -> new Compared(link, own, outcome)))));
+        return comparisons;
+    }
+
+    private OffsetFetchResponse completed(OffsetFetchRequest request, OffsetFetchResponse stored, List<Compared> all) {
+        Map<String, List<Compared>> byGroup = all.stream()
+                .collect(Collectors.groupingBy(
+                        compared -> compared.outcome.group().name()));
+        List<OffsetFetchResponseGroup> groups = new ArrayList<>();
+        for (OffsetFetchRequestGroup asked : request.groups()) {
+            OffsetFetchResponseGroup group = stored.group(asked.groupId());
+            boolean isKnown = group.errorCode() != Errors.NONE.code()
+                    || byGroup.getOrDefault(asked.groupId(), List.of()).stream()
+                            .allMatch(compared -> complete(group, compared));
+            groups.add(
+                    isKnown
+                            ? group
+                            : OffsetFetchResponse.groupError(
+                                    asked, Errors.COORDINATOR_LOAD_IN_PROGRESS, request.version()));
+        }
+        return new OffsetFetchResponse.Builder(groups).build(request.version());
+    }
+
+    /** Puts the pending positions into the response. False if a position is unknown. */
+    private boolean complete(OffsetFetchResponseGroup group, Compared compared) {
+        Map<TopicPartition, OffsetFetchResponsePartitions> partitions = new HashMap<>();
+        Set<String> withOffsets = new HashSet<>();
+        for (var topic : group.topics()) {
+            String name = nameOf(topic.name(), topic.topicId());
+            for (OffsetFetchResponsePartitions partition : topic.partitions()) {
+                partitions.put(new TopicPartition(name, partition.partitionIndex()), partition);
+                if (partition.committedOffset() >= 0) {
+                    withOffsets.add(name);
+                }
+            }
+        }
+        for (GroupOutcome.Position position : compared.outcome.pending()) {
+            OffsetFetchResponsePartitions partition =
+                    partitions.get(new TopicPartition(position.topic(), position.partition()));
+            if (partition != null && partition.errorCode() == Errors.NONE.code()) {
+                partition
+                        .setCommittedOffset(position.offset())
+                        .setMetadata(position.metadata())
+                        .setCommittedLeaderEpoch(RecordBatch.NO_PARTITION_LEADER_EPOCH);
+            }
+        }
+        return compared.topics.stream().allMatch(topic -> isKnown(compared, topic, withOffsets.contains(topic.name())));
+    }
+
+    private CompletableFuture<Long> shareStart(String group, Uuid topicId, int partition, long storedOffset) {
+        String topic = nameOf("", topicId);
+        return Calls.all(compare(store.current(), new Group(group, true), Stream.of(topic)))
+                .thenApply(all -> {
+                    if (!all.stream()
+                            .allMatch(compared -> isKnown(compared, compared.topics.get(0), storedOffset >= 0))) {
+                        throw new FreshetException(
+                                ErrorKind.UNAVAILABLE,
+                                "The group's position at the source of topic " + topic + " is unknown; retry");
+                    }
+                    return all.stream()
+                            .flatMap(compared -> compared.outcome.pending().stream())
+                            .filter(position -> position.topic().equals(topic) && position.partition() == partition)
+                            .map(GroupOutcome.Position::offset)
+                            .findFirst()
+                            .orElse(storedOffset);
+                });
+    }
+
+    /** The consumers of a switched topic must not depend on the source, and the link's user needs no access to groups that only run here. */
+    private boolean isKnown(Compared compared, LinkedTopic topic, boolean hasOffsets) {
+        GroupOutcome outcome = compared.outcome;
+        if (outcome.status() == GroupOutcome.Status.COMPARED) {
+            return true;
+        }
+        boolean isDenied = outcome.status() == GroupOutcome.Status.DENIED;
+        boolean isKnown =
+                (isDenied || topic.phase().isFed()) && (hasOffsets || !isSelected(compared.link, outcome.group()));
+        long nowNs = broker.services().clock().nanoTime();
+        if (!(isDenied && isKnown) && nowNs - nextWarningNs >= 0) {
+            nextWarningNs = nowNs + WARNING_INTERVAL_NS;
+            LOG.warn(
+                    "Group {} {} in topic {} of link {}. {}",
+                    outcome.group(),
+                    isKnown ? "continues at this cluster's offsets" : "is waiting for its position",
+                    topic.name(),
+                    topic.link(),
+                    outcome.problem());
+        }
+        return isKnown;
+    }
+
+    private boolean isSelected(Link link, Group group) {
+        List<String> patterns = link.selection().groups();
+        if (!matchers.containsKey(patterns)) {
+            matchers.keySet()
+                    .retainAll(store.current().all().stream()
+                            .map(known -> known.selection().groups())
+                            .toList());
+        }
+        return matchers.computeIfAbsent(patterns, Clusters::matcher).test(group.name());
+    }
+
+    private boolean mayDescribe(KafkaRequest request, ResourceType type, String name) {
+        return broker.endpoints().rights().shows(request, AclOperation.DESCRIBE, type, name);
+    }
+
+    private String nameOf(String name, Uuid topicId) {
+        TopicImage topic = name.isEmpty() ? broker.metadata().image().topics().getTopic(topicId) : null;
+        return topic == null ? name : topic.name();
+    }
+}
