@@ -32,7 +32,10 @@ public final class SourceEnd {
 
     /** The source has just reported this high watermark, or acknowledged the records below it. */
     public synchronized void reported(long endOffset) {
-        offset = Math.max(offset, endOffset);
+        if (endOffset < offset) {
+            return;
+        }
+        offset = endOffset;
         reportedNs = clock.nanoTime();
         while (!awaitedNs.isEmpty() && awaitedNs.firstKey() <= offset) {
             awaitedNs.pollFirstEntry();

@@ -3,10 +3,12 @@ package io.freshet.tests.bench;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.freshet.tests.DirectConnection;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,6 +24,12 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Copies the same topics from Apache Kafka to one Freshet broker, in turn with MirrorMaker 2 and with a link. */
@@ -140,7 +148,7 @@ public final class LinkBench {
         List<Sample> samples = new ArrayList<>();
         long start = System.nanoTime();
         for (long copied = 0; copied < records; pause(start, "The copy by " + tool)) {
-            copied = count(targetAdmin, codec);
+            copied = stored(codec);
             if (copied > 0) {
                 samples.add(new Sample(System.nanoTime(), copied, target.cpuSeconds(), toolCpu.getAsDouble()));
             }
@@ -181,6 +189,27 @@ public final class LinkBench {
             throw new IOException(activity + " timed out. See the logs in the work directory.");
         }
         Thread.sleep(POLL_MS);
+    }
+
+    /** The records in Freshet, or -1. A consumer's end offsets would be those of the source. */
+    private long stored(String topic) throws IOException {
+        ListOffsetsTopic wanted = new ListOffsetsTopic().setName(topic);
+        for (int i = 0; i < PARTITIONS; i++) {
+            wanted.partitions()
+                    .add(new ListOffsetsPartition()
+                            .setPartitionIndex(i)
+                            .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
+        }
+        var request = new ListOffsetsRequestData()
+                .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID)
+                .setTopics(List.of(wanted));
+        try (DirectConnection connection = new DirectConnection(target.bootstrap(), Duration.ofSeconds(30))) {
+            var response = (ListOffsetsResponseData) connection.ask(ApiKeys.LIST_OFFSETS, (short) 5, request);
+            var ends = response.topics().get(0).partitions().stream()
+                    .mapToLong(end -> end.offset())
+                    .summaryStatistics();
+            return ends.getMin() < 0 ? -1 : ends.getSum();
+        }
     }
 
     /** The sum of the end offsets, or -1 if the topic does not exist yet. */

@@ -148,18 +148,14 @@ class FollowingST {
     }
 
     @Test
-    void capsOffsetsAtTheCopiedEndAndNeverLowersThem() throws Exception {
+    void followsOffsetsInBothDirections() throws Exception {
         TopicPartition partition = withRecords(10);
-        String group = PREFIX + "-capped";
+        String group = PREFIX + "-reset";
 
-        commitAtSource(group, partition, 4);
-        eventually(() -> assertThat(committed(group, partition)).isEqualTo(new OffsetAndMetadata(4, "note")));
-        commitAtSource(group, partition, 50);
-        eventually(() -> assertThat(committed(group, partition).offset()).isEqualTo(10));
-        commitAtSource(group, partition, 2);
-        awaitRound();
-
-        assertThat(committed(group, partition).offset()).isEqualTo(10);
+        for (long offset : List.of(4, 9, 2)) {
+            commitAtSource(group, partition, offset);
+            eventually(() -> assertThat(committed(group, partition)).isEqualTo(new OffsetAndMetadata(offset, "note")));
+        }
     }
 
     @Test

@@ -142,6 +142,7 @@ class LinkedTablesST {
         });
         transact(source.bootstrap(), topic, "unpublished");
         await().atMost(TIMEOUT).until(() -> offset(topic, OffsetSpec.latest()) == 5);
+        Batches.awaitEqual(source.admin(), cluster.admin(), topic);
 
         deleteAtSource(topic, 5);
         await().atMost(TIMEOUT).until(() -> offset(topic, OffsetSpec.earliest()) > 0);

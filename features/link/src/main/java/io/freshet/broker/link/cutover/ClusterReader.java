@@ -39,6 +39,10 @@ class ClusterReader {
         this.clock = clock;
     }
 
+    Set<String> topicNames() {
+        return get("listing the topics of " + name, admin.listTopics().names());
+    }
+
     Map<String, Config> configs(List<String> topics) {
         var resources = topics.stream()
                 .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))

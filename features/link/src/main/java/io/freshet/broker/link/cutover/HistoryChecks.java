@@ -48,7 +48,9 @@ record HistoryChecks(SourceReader source, ClusterReader local) {
 
     List<String> beforeDelete(List<LinkedTopic> topics, LeaderReports reports) {
         List<String> found = new ArrayList<>();
-        Clusters.SourceState state = source.state(Commands.names(topics));
+        Clusters.SourceState state = source.state(Commands.names(topics).stream()
+                .filter(source.topicNames()::contains)
+                .toList());
         Map<TopicPartition, Long> sourceStarts = starts(source, state.ends().keySet());
         Set<String> recreated = topics.stream()
                 .filter(topic -> !topic.sourceTopicId().isEmpty()
@@ -62,7 +64,7 @@ record HistoryChecks(SourceReader source, ClusterReader local) {
             } else if (recreated.contains(partition.topic())
                     || copy.state() == CopyStatus.State.DIVERGED
                     || copy.endOffset() > state.ends().getOrDefault(partition, 0L)) {
-                found.add("The source has truncated or replaced " + partition
+                found.add("The source has deleted, truncated or replaced " + partition
                         + ", so the copy may be the only one. To keep it, run freshet link switch --source-is-lost.");
             } else {
                 reportDeleted(

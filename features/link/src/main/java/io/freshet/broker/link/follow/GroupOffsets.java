@@ -87,11 +87,12 @@ final class GroupOffsets {
 
     void postpone(TopicPartition partition, String reason) {
         ignore(partition);
-        fail(reason);
+        status = GroupOutcome.Status.OUTDATED;
+        problem = reason;
     }
 
     void fail(String reason) {
-        status = GroupOutcome.Status.UNKNOWN;
+        status = status == GroupOutcome.Status.OUTDATED ? status : GroupOutcome.Status.UNKNOWN;
         problem = reason;
     }
 

@@ -25,6 +25,8 @@ public record GroupOutcome(
         COMPARED,
         /** The link's user may not describe the group. */
         DENIED,
+        /** The source has a newer position that cannot be used yet. */
+        OUTDATED,
         /** The source may have a position that is neither committed here nor pending. */
         UNKNOWN
     }

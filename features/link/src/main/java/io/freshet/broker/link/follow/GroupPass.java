@@ -149,6 +149,10 @@ final class GroupPass {
                 }
                 if (feed != null && feed.isStopped() && feed.fedOffset() >= 0) {
                     offsets.incoming.put(partition, new OffsetAndMetadata(feed.fedOffset(), there.metadata()));
+                } else if (feed != null && feed.isStopped()) {
+                    offsets.ignore(partition);
+                    offsets.fail("The source has other records in " + partition
+                            + ". Move the group, and check its offset here.");
                 } else {
                     offsets.postpone(
                             partition,

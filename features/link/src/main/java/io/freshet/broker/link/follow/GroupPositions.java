@@ -234,8 +234,10 @@ final class GroupPositions {
             return true;
         }
         boolean isDenied = outcome.status() == GroupOutcome.Status.DENIED;
-        boolean isKnown =
-                (isDenied || topic.phase().isFed()) && (hasOffsets || !isSelected(compared.link, outcome.group()));
+        boolean isKnown = (isDenied
+                        || (outcome.status() == GroupOutcome.Status.UNKNOWN
+                                && topic.phase().isFed()))
+                && (hasOffsets || !isSelected(compared.link, outcome.group()));
         long nowNs = broker.services().clock().nanoTime();
         if (!(isDenied && isKnown) && nowNs - nextWarningNs >= 0) {
             nextWarningNs = nowNs + WARNING_INTERVAL_NS;
