@@ -116,7 +116,7 @@ final class LinkFeed implements AutoCloseable {
             Scheduler scheduler = context.broker().services().scheduler();
             new FeedRound(
                             new RemoteBroker(open, node, TIMEOUT_MS),
-                            new RemoteCoordinators(open, node, coordinators, scheduler, wake))
+                            new RemoteCoordinators(open::send, node, coordinators, scheduler, wake))
                     .run(round);
         } finally {
             round.forEach(due -> busyFeeds.remove(due.feed()));

@@ -8,6 +8,7 @@ import io.freshet.common.runtime.Scheduler;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
@@ -39,18 +40,22 @@ final class RemoteCoordinators implements Coordinators {
     private static final int ATTEMPTS = 25;
     private static final long BACKOFF_STEP_MS = 5;
 
-    private final SourceChannel channel;
+    private final Channel channel;
     private final Node anyBroker;
     private final Map<String, Node> known;
     private final Scheduler scheduler;
     private final Runnable wake;
 
+    /** See {@link SourceChannel#send}. */
+    interface Channel {
+        CompletableFuture<ClientResponse> send(Node node, int connection, AbstractRequest.Builder<?> request);
+    }
+
     /**
      * @param known the coordinators by transactional ID; a concurrent map that outlives this object
      * @param wake runs after each result
      */
-    RemoteCoordinators(
-            SourceChannel channel, Node anyBroker, Map<String, Node> known, Scheduler scheduler, Runnable wake) {
+    RemoteCoordinators(Channel channel, Node anyBroker, Map<String, Node> known, Scheduler scheduler, Runnable wake) {
         this.channel = channel;
         this.anyBroker = anyBroker;
         this.known = known;
@@ -135,16 +140,28 @@ final class RemoteCoordinators implements Coordinators {
             Node node, String id, AbstractRequest.Builder<?> request, int attempt) {
         return channel.send(node, 1 + Math.floorMod(id.hashCode(), CONNECTIONS), request)
                 .thenCompose(sent -> {
-                    Errors error = errorOf(sent.responseBody());
-                    if (attempt == ATTEMPTS
-                            || (error != Errors.CONCURRENT_TRANSACTIONS
-                                    && error != Errors.COORDINATOR_LOAD_IN_PROGRESS)) {
+                    if (attempt == ATTEMPTS || !mustRetry(sent.responseBody())) {
                         return CompletableFuture.completedFuture(sent.responseBody());
                     }
                     CompletableFuture<Boolean> pause = new CompletableFuture<>();
                     scheduler.schedule(attempt * BACKOFF_STEP_MS, () -> pause.complete(true));
                     return pause.thenCompose(over -> send(node, id, request, attempt + 1));
                 });
+    }
+
+    /**
+     * InitProducerId is never retried. The coordinator may be busy beginning a transaction for an earlier request, and the retry would abort
+     * that with an extra marker. Recovery waits for an ending transaction by describing it instead.
+     */
+    private static boolean mustRetry(AbstractResponse response) {
+        if (response instanceof DescribeTransactionsResponse described
+                && described.data().transactionStates().stream()
+                        .anyMatch(state -> state.transactionState().startsWith("Prepare"))) {
+            return true;
+        }
+        Errors error = errorOf(response);
+        return !(response instanceof InitProducerIdResponse)
+                && (error == Errors.CONCURRENT_TRANSACTIONS || error == Errors.COORDINATOR_LOAD_IN_PROGRESS);
     }
 
     private CompletableFuture<Node> coordinator(String id) {

@@ -152,6 +152,16 @@ class FeedRoundTest {
     }
 
     @Test
+    void aForeignWriteToAnIdlePartitionStopsTheFeed() {
+        local.write(plain("a"));
+        run(1_000);
+        source.append(plain("foreign"));
+        source.unreplicated = 1;
+        run(PartitionFeed.IDLE_CHECK_MS);
+        assertThat(status().problem()).contains("ends at offset 2", "no way back");
+    }
+
+    @Test
     void aNewEpochIsReportedOnlyAfterACheck() {
         run(100);
         source.append(plain("foreign"));
