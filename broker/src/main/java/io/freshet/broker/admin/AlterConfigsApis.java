@@ -6,7 +6,7 @@ import io.freshet.broker.api.Audit;
 import io.freshet.broker.api.KafkaErrors;
 import io.freshet.broker.api.Replies;
 import io.freshet.broker.api.Rights;
-import io.freshet.metadata.ClusterController;
+import io.freshet.broker.api.TopicControllers;
 import io.freshet.metadata.ClusterController.ConfigChange;
 import io.freshet.protocol.KafkaRequest;
 import java.util.ArrayList;
@@ -45,17 +45,17 @@ import org.slf4j.LoggerFactory;
  */
 final class AlterConfigsApis {
     private final int nodeId;
-    private final ClusterController controller;
+    private final TopicControllers controllers;
     private final ConfigRights rights;
     private final TableNameRights tableNames;
     private final TlsReloads reloads;
     private final RuntimeLoggerManager loggers;
 
-    AlterConfigsApis(BrokerConfigs configs, ClusterController controller, Rights rights, TableNameRights tableNames) {
+    AlterConfigsApis(BrokerConfigs configs, TopicControllers controllers, Rights rights, TableNameRights tableNames) {
         this.nodeId = configs.nodeId();
         this.tableNames = tableNames;
         this.reloads = configs.tlsReloads();
-        this.controller = controller;
+        this.controllers = controllers;
         this.rights = new ConfigRights(rights);
         this.loggers = new RuntimeLoggerManager(nodeId, LoggerFactory.getLogger(AlterConfigsApis.class));
     }
@@ -101,7 +101,8 @@ final class AlterConfigsApis {
                                 all,
                                 AlterConfigsApis::valueSet,
                                 body.validateOnly(),
-                                changes -> controller.incrementalAlterConfigs(changes, body.validateOnly()))),
+                                changes ->
+                                        controllers.of(request).incrementalAlterConfigs(changes, body.validateOnly()))),
                 results -> {
                     tell(request, body.validateOnly(), results, accepted);
                     IncrementalAlterConfigsResponseData answer = new IncrementalAlterConfigsResponseData();
@@ -177,7 +178,7 @@ final class AlterConfigsApis {
                                 all,
                                 value -> value,
                                 body.validateOnly(),
-                                configs -> controller.legacyAlterConfigs(configs, body.validateOnly()))),
+                                configs -> controllers.of(request).legacyAlterConfigs(configs, body.validateOnly()))),
                 results -> {
                     tell(request, body.validateOnly(), results, accepted);
                     AlterConfigsResponseData answer = new AlterConfigsResponseData();

@@ -5,6 +5,7 @@ import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.ApiVersionsHandler;
 import io.freshet.broker.api.Rights;
 import io.freshet.broker.api.SupportedFeatures;
+import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.authentication.LoginApis;
 import io.freshet.broker.authentication.TokenApis;
 import io.freshet.broker.coordinator.FindCoordinatorHandler;
@@ -46,14 +47,15 @@ public final class ControlApis {
             ApiRouter router, BrokerConfigs configs, MetadataNode metadata, Rights rights) {
         int nodeId = configs.nodeId();
         ClusterController controller = metadata.controller();
+        TopicControllers topics = new TopicControllers(controller);
         KRaftMetadataCache cache = cacheOf(nodeId, metadata);
-        router.register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(controller, cache, configs, rights));
+        router.register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(topics, cache, configs, rights));
         router.register(
                 ApiKeys.DESCRIBE_CONFIGS,
                 new DescribeConfigsHandler(cache, configs, new TopicConfigs(configs), rights));
         TableNameRights tableNames = new TableNameRights(metadata, rights);
-        new TopicApis(controller, cache, configs, rights, tableNames).register(router);
-        new AlterConfigsApis(configs, controller, rights, tableNames).register(router);
+        new TopicApis(topics, cache, configs, rights, tableNames).register(router);
+        new AlterConfigsApis(configs, topics, rights, tableNames).register(router);
         new MoveApis(controller, metadata).register(router);
         new AclApis(metadata, rights).register(router);
         new QuotaApis(metadata).register(router);
@@ -61,15 +63,20 @@ public final class ControlApis {
         router.register(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(controller));
     }
 
-    /** Adds the control APIs to {@code router}, ApiVersions among them; it tells whatever is registered when it is asked. */
-    public static void register(ApiRouter router, ControlParts parts) {
+    /**
+     * Adds the control APIs to {@code router}. ApiVersions lists whatever is registered at the time of a request.
+     *
+     * @return where a feature restricts the changes of topics that these APIs accept
+     */
+    public static TopicControllers register(ApiRouter router, ControlParts parts) {
         int nodeId = parts.configs().nodeId();
         Rights rights = parts.rights();
         KRaftMetadataCache cache = parts.cache();
         ClusterController controller = parts.metadata().controller();
+        TopicControllers topics = new TopicControllers(controller);
         String clusterId = parts.metadata().clusterId();
         TopicAutoCreation autoCreation = new TopicAutoCreation(
-                controller,
+                topics,
                 parts.configs(),
                 parts.groups(),
                 parts.transactions().coordination().settings(),
@@ -81,14 +88,14 @@ public final class ControlApis {
         router.register(ApiKeys.METADATA, new MetadataHandler(clusterId, cache, parts.configs(), autoCreation, rights));
         new ClusterApis(clusterId, cache, parts.configs(), rights).register(router);
         TableNameRights tableNames = new TableNameRights(parts.metadata(), rights);
-        new TopicApis(controller, cache, parts.configs(), rights, tableNames).register(router);
+        new TopicApis(topics, cache, parts.configs(), rights, tableNames).register(router);
         router.register(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(controller));
         new MoveApis(controller, parts.metadata()).register(router);
-        router.register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(controller, cache, parts.configs(), rights));
+        router.register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(topics, cache, parts.configs(), rights));
         router.register(
                 ApiKeys.DESCRIBE_CONFIGS,
                 new DescribeConfigsHandler(cache, parts.configs(), parts.topicConfigs(), rights));
-        new AlterConfigsApis(parts.configs(), controller, rights, tableNames).register(router);
+        new AlterConfigsApis(parts.configs(), topics, rights, tableNames).register(router);
         new AclApis(parts.metadata(), rights).register(router);
         new QuotaApis(parts.metadata()).register(router);
         LoginApis.registerLogins(router);
@@ -126,7 +133,8 @@ public final class ControlApis {
                                         () -> autoCreation.create(Topic.SHARE_GROUP_STATE_TOPIC_NAME))),
                         cache,
                         rights));
-        GroupApis.register(router, parts.groups(), cache, rights);
+        GroupApis.register(router, parts.groups(), topics, cache, rights);
         TransactionApis.register(router, parts.transactions(), cache, groups::partitionFor, rights);
+        return topics;
     }
 }

@@ -4,7 +4,7 @@ package io.freshet.broker.admin;
 import io.freshet.broker.api.Audit;
 import io.freshet.broker.api.Replies;
 import io.freshet.broker.api.Rights;
-import io.freshet.metadata.ClusterController;
+import io.freshet.broker.api.TopicControllers;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.ArrayList;
@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
 final class DeleteTopicsHandler implements RequestHandler {
     private static final int FIRST_VERSION_WITH_DISABLED_ERROR = 3;
 
-    private final ClusterController controller;
+    private final TopicControllers controllers;
     private final MetadataCache cache;
     private final BrokerConfigs configs;
     private final Rights rights;
 
-    DeleteTopicsHandler(ClusterController controller, MetadataCache cache, BrokerConfigs configs, Rights rights) {
-        this.controller = controller;
+    DeleteTopicsHandler(TopicControllers controllers, MetadataCache cache, BrokerConfigs configs, Rights rights) {
+        this.controllers = controllers;
         this.cache = cache;
         this.configs = configs;
         this.rights = rights;
@@ -62,16 +62,17 @@ final class DeleteTopicsHandler implements RequestHandler {
             request.respond(deletion.answer());
             return;
         }
-        Replies.whenDone(request, controller.deleteTopics(List.copyOf(deletion.nameById.keySet())), errors -> {
-            errors.forEach((id, error) -> {
-                String name = deletion.nameById.get(id);
-                if (error.isSuccess()) {
-                    Audit.changed(request, "deleted topic " + name + " with id " + id);
-                }
-                deletion.add(name, id, error);
-            });
-            return deletion.answer();
-        });
+        Replies.whenDone(
+                request, controllers.of(request).deleteTopics(List.copyOf(deletion.nameById.keySet())), errors -> {
+                    errors.forEach((id, error) -> {
+                        String name = deletion.nameById.get(id);
+                        if (error.isSuccess()) {
+                            Audit.changed(request, "deleted topic " + name + " with id " + id);
+                        }
+                        deletion.add(name, id, error);
+                    });
+                    return deletion.answer();
+                });
     }
 
     /** One request: which topics it may delete, and the answers for the others. */

@@ -5,7 +5,7 @@ import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.Audit;
 import io.freshet.broker.api.Replies;
 import io.freshet.broker.api.Rights;
-import io.freshet.metadata.ClusterController;
+import io.freshet.broker.api.TopicControllers;
 import io.freshet.protocol.KafkaRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,19 +36,19 @@ import org.apache.kafka.metadata.MetadataCache;
 final class TopicApis {
     private static final Errors THROTTLED = Errors.THROTTLING_QUOTA_EXCEEDED;
 
-    private final ClusterController controller;
+    private final TopicControllers controllers;
     private final MetadataCache cache;
     private final BrokerConfigs configs;
     private final Rights rights;
     private final TableNameRights tableNames;
 
     TopicApis(
-            ClusterController controller,
+            TopicControllers controllers,
             MetadataCache cache,
             BrokerConfigs configs,
             Rights rights,
             TableNameRights tableNames) {
-        this.controller = controller;
+        this.controllers = controllers;
         this.cache = cache;
         this.configs = configs;
         this.rights = rights;
@@ -92,7 +92,7 @@ final class TopicApis {
         describable.removeIf(name -> !rights.shows(request, AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, name));
         CreateTopicsRequestData accepted = body.duplicate();
         accepted.topics().removeIf(topic -> !names.once.contains(topic.name()));
-        Replies.whenDone(request, controller.createTopics(accepted, describable), response -> {
+        Replies.whenDone(request, controllers.of(request).createTopics(accepted, describable), response -> {
             if (!body.validateOnly()) {
                 response.topics().stream()
                         .filter(topic -> topic.errorCode() == Errors.NONE.code())
@@ -144,7 +144,7 @@ final class TopicApis {
         List<CreatePartitionsTopic> accepted = body.topics().stream()
                 .filter(topic -> names.once.contains(topic.name()))
                 .toList();
-        Replies.whenDone(request, controller.createPartitions(accepted, body.validateOnly()), created -> {
+        Replies.whenDone(request, controllers.of(request).createPartitions(accepted, body.validateOnly()), created -> {
             if (!body.validateOnly()) {
                 created.stream()
                         .filter(topic -> topic.errorCode() == Errors.NONE.code())

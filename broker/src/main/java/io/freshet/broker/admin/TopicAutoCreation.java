@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
+import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.group.GroupCoordination;
 import io.freshet.broker.share.ShareCoordination;
 import io.freshet.broker.transaction.TransactionSettings;
@@ -33,18 +34,18 @@ public final class TopicAutoCreation {
     /** One Metadata request can name any number of topics. The others are created when the client retries. */
     private static final int MAX_IN_FLIGHT = 1_000;
 
-    private final ClusterController controller;
+    private final TopicControllers controllers;
     private final BrokerConfigs configs;
     private final Map<String, Supplier<CreatableTopic>> internalTopics;
     private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
     public TopicAutoCreation(
-            ClusterController controller,
+            TopicControllers controllers,
             BrokerConfigs configs,
             GroupCoordination groups,
             TransactionSettings transactions,
             ShareCoordination shares) {
-        this.controller = controller;
+        this.controllers = controllers;
         this.configs = configs;
         this.internalTopics = Map.of(
                 Topic.GROUP_METADATA_TOPIC_NAME,
@@ -78,6 +79,10 @@ public final class TopicAutoCreation {
 
     /** Begins to create {@code topic}, a valid name, unless it is being created already; returns at once whether it began. */
     public boolean create(String topic) {
+        return submit(topic, controllers.direct());
+    }
+
+    private boolean submit(String topic, ClusterController controller) {
         if (!inFlight.add(topic)) {
             return false;
         }
@@ -96,7 +101,7 @@ public final class TopicAutoCreation {
         return inFlight.size() < MAX_IN_FLIGHT
                 && !inFlight.contains(topic)
                 && asker.mayChangePartitions(configs.partitionCount(creatable(topic)))
-                && create(topic);
+                && submit(topic, controllers.of(asker));
     }
 
     private static void report(String topic, @Nullable CreateTopicsResponseData response, @Nullable Throwable error) {

@@ -3,6 +3,7 @@ package io.freshet.broker.feature;
 
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.fetch.FetchRouter;
 import io.freshet.broker.http.HttpRoutes;
@@ -65,6 +66,7 @@ public record FeatureContext(
      * @param groups coordinates the groups whose offsets these partitions hold; it authorizes nothing
      * @param retentionGuards where a feature holds back retention of records that it still needs
      * @param recordPolicies where a feature validates produced records
+     * @param controllers where one feature restricts how clients create, change and delete topics
      * @param writeRouter installs the broker's one router of produce requests
      * @param fetchRouter installs the broker's one router of fetch requests
      * @param shareStarts installs the broker's one lookup of the start offsets of share groups
@@ -79,6 +81,7 @@ public record FeatureContext(
             GroupCoordinator groups,
             RetentionGuards retentionGuards,
             RecordPolicies recordPolicies,
+            TopicControllers controllers,
             Consumer<WriteRouter> writeRouter,
             Consumer<FetchRouter> fetchRouter,
             Consumer<ShareStarts> shareStarts) {}

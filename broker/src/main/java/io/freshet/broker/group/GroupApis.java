@@ -3,6 +3,7 @@ package io.freshet.broker.group;
 
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.TopicControllers;
 import io.freshet.protocol.RequestHandler;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -21,9 +22,14 @@ public final class GroupApis {
 
     private GroupApis() {}
 
-    public static void register(ApiRouter router, GroupCoordination groups, MetadataCache cache, Rights rights) {
+    public static void register(
+            ApiRouter router,
+            GroupCoordination groups,
+            TopicControllers controllers,
+            MetadataCache cache,
+            Rights rights) {
         GroupCoordinator coordinator = groups.coordinator();
-        StreamsGroupApis streams = new StreamsGroupApis(coordinator, groups.streamsTopics(), rights);
+        StreamsGroupApis streams = new StreamsGroupApis(coordinator, groups.newStreamsTopics(controllers), rights);
         GroupMembershipApis membership = new GroupMembershipApis(coordinator);
         GroupAdminApis admin = new GroupAdminApis(coordinator, rights);
         ShareGroupApis shares = new ShareGroupApis(coordinator, rights);

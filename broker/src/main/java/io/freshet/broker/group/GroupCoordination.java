@@ -2,6 +2,7 @@
 package io.freshet.broker.group;
 
 import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.coordinator.CoordinatorParts;
 import io.freshet.broker.coordinator.Elections;
 import io.freshet.broker.coordinator.LogCoordinatorLoader;
@@ -55,7 +56,6 @@ public final class GroupCoordination implements AutoCloseable {
     private final GroupCoordinatorConfig config;
     private final GroupConfigManager groupConfigs;
     private final GroupCoordinatorService service;
-    private final StreamsTopics streamsTopics;
     private final ExecutorService metadataThread;
     private final ExecutorService loaderThread;
     private volatile boolean closed;
@@ -81,7 +81,6 @@ public final class GroupCoordination implements AutoCloseable {
         this.transactions = transactions;
         this.config = new GroupCoordinatorConfig(parts.config());
         this.groupConfigs = sources.configs;
-        this.streamsTopics = new StreamsTopics(parts.metadata().controller(), parts.time());
         this.metadataThread = Threads.pool("group-coordinator-metadata", 1, METADATA_QUEUE_LENGTH);
         this.loaderThread = Threads.pool("group-coordinator-load", 1, METADATA_QUEUE_LENGTH);
         this.service = buildService(rights, sources);
@@ -129,8 +128,8 @@ public final class GroupCoordination implements AutoCloseable {
         return service;
     }
 
-    StreamsTopics streamsTopics() {
-        return streamsTopics;
+    StreamsTopics newStreamsTopics(TopicControllers controllers) {
+        return new StreamsTopics(controllers, parts.time());
     }
 
     /** The broker's configuration of groups. */

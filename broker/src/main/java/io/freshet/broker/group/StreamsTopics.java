@@ -3,7 +3,7 @@ package io.freshet.broker.group;
 
 import io.freshet.broker.api.Audit;
 import io.freshet.broker.api.KafkaErrors;
-import io.freshet.metadata.ClusterController;
+import io.freshet.broker.api.TopicControllers;
 import io.freshet.protocol.KafkaRequest;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,15 +33,15 @@ final class StreamsTopics {
     /** Failures that are remembered; the one that ends first makes room. */
     private static final int MOST_FAILURES = 1_000;
 
-    private final ClusterController controller;
+    private final TopicControllers controllers;
     private final Time time;
     private final Set<String> inFlight = new HashSet<>();
     private final Map<String, Failure> failures = new HashMap<>();
 
     private record Failure(String reason, long endMs) {}
 
-    StreamsTopics(ClusterController controller, Time time) {
-        this.controller = controller;
+    StreamsTopics(TopicControllers controllers, Time time) {
+        this.controllers = controllers;
         this.time = time;
     }
 
@@ -64,7 +64,7 @@ final class StreamsTopics {
             }
         }
         if (!names.isEmpty()) {
-            controller.createTopics(request, Set.of()).whenComplete((response, error) -> {
+            controllers.of(caller).createTopics(request, Set.of()).whenComplete((response, error) -> {
                 if (response != null) {
                     audit(caller, response);
                 }

@@ -22,7 +22,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -130,15 +129,7 @@ public final class DeleteRecordsHandler implements RequestHandler {
                 throw new PolicyViolationException("The cleanup.policy of topic " + id.topic()
                         + " is 'compact'. Add 'delete' to it before deleting records.");
             }
-            long highWatermark = log.highWatermark();
-            long offset = requestedOffset == DeleteRecordsRequest.HIGH_WATERMARK ? highWatermark : requestedOffset;
-            if (offset < 0 || offset > highWatermark) {
-                throw new OffsetOutOfRangeException(
-                        "Offset " + requestedOffset + " of " + id + " is outside the range 0.." + highWatermark);
-            }
-            CompletableFuture<Long> start = offset <= log.logStartOffset()
-                    ? CompletableFuture.completedFuture(log.logStartOffset())
-                    : log.trim(offset).thenApply(done -> log.logStartOffset());
+            CompletableFuture<Long> start = log.deleteRecords(requestedOffset).thenApply(done -> log.logStartOffset());
             // A start that has already moved may not be mirrored either: this can be a retry, or follow retention.
             return start.thenCompose(lowWatermark -> mirrored.get().thenApply(done -> lowWatermark));
         } catch (RuntimeException e) {

@@ -503,11 +503,15 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     }
 
     @Override
+    public CompletableFuture<Void> deleteRecords(long requestedOffset) {
+        return context.rules().deleter().delete(this, requestedOffset, CleanablePartition.super::deleteRecords);
+    }
+
+    @Override
     public CompletableFuture<Void> trim(long offset) {
         if (offset > Math.max(keptFrom(), stream.startOffset())) {
-            return CompletableFuture.failedFuture(
-                    new PolicyViolationException("A cluster link needs the records of " + id.topicPartition()
-                            + ". While the topic is copied, delete them at the source; otherwise retry later."));
+            return CompletableFuture.failedFuture(new PolicyViolationException("A cluster link needs the records of "
+                    + id.topicPartition() + ". See freshet link status, and retry later."));
         }
         return trimCopied(offset);
     }

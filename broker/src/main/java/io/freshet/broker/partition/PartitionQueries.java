@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
+import org.apache.kafka.common.requests.DeleteRecordsRequest;
 
 /** What else can be asked of a partition that this broker leads. Safe for use by many threads; nothing blocks on I/O. */
 public interface PartitionQueries extends PartitionLog {
@@ -33,6 +35,17 @@ public interface PartitionQueries extends PartitionLog {
 
     /** Moves the log start up to {@code newStartOffset}, at most the high watermark; durable when complete. Never moves it down. */
     CompletableFuture<Void> trim(long newStartOffset);
+
+    /** As {@link #trim}, for the offset in a client's DeleteRecords request. */
+    default CompletableFuture<Void> deleteRecords(long requestedOffset) {
+        long highWatermark = highWatermark();
+        long offset = requestedOffset == DeleteRecordsRequest.HIGH_WATERMARK ? highWatermark : requestedOffset;
+        if (offset < 0 || offset > highWatermark) {
+            return CompletableFuture.failedFuture(new OffsetOutOfRangeException("Offset " + requestedOffset + " of "
+                    + id().topicPartition() + " is outside the range 0.." + highWatermark));
+        }
+        return offset <= logStartOffset() ? CompletableFuture.completedFuture(null) : trim(offset);
+    }
 
     /** Up to {@code limit} committed segments in offset order, from the one that contains {@code offset} (or the first after it) on. */
     List<StreamSegment> segments(long offset, int limit);

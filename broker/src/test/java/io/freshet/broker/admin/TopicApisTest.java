@@ -3,6 +3,7 @@ package io.freshet.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.fake.ControlFixture;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.fake.MemoryCluster;
@@ -119,7 +120,11 @@ class TopicApisTest {
                     return pending.get(pending.size() - 1);
                 });
         TopicAutoCreation creation = new TopicAutoCreation(
-                slow, broker.configs, broker.groups, broker.transactions.settings(), broker.shares);
+                new TopicControllers(slow),
+                broker.configs,
+                broker.groups,
+                broker.transactions.settings(),
+                broker.shares);
         FakeRequest client = new FakeRequest(MetadataRequest.Builder.allTopics().build((short) 13));
         for (int i = 0; i < 1_000; i++) {
             assertThat(creation.create("topic-" + i, client)).isTrue();

@@ -337,6 +337,7 @@ final class BrokerWiring {
                         kafka.groupCoordinator(),
                         kafka.retentionGuards(),
                         kafka.recordPolicies(),
+                        kafka.topicControllers(),
                         kafka::routeWrites,
                         kafka::routeFetches,
                         kafka::useShareStarts),

@@ -9,6 +9,7 @@ import io.freshet.broker.admin.TopicConfigs;
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.Entrances;
 import io.freshet.broker.api.Rights;
+import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.authentication.LoginTokens;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.coordinator.CoordinatorParts;
@@ -98,6 +99,7 @@ final class KafkaWiring {
     private @Nullable FetchHandler fetches;
     private @Nullable ShareWiring shares;
     private @Nullable GroupCoordinator groupCoordinator;
+    private @Nullable TopicControllers topicControllers;
     private @Nullable ClientQuotas clientQuotas;
     private @Nullable PartitionLogs leased;
 
@@ -137,6 +139,10 @@ final class KafkaWiring {
 
     void routeFetches(FetchRouter installed) {
         Objects.requireNonNull(fetches).route(installed);
+    }
+
+    TopicControllers topicControllers() {
+        return Objects.requireNonNull(topicControllers);
     }
 
     RecordPolicies recordPolicies() {
@@ -242,7 +248,7 @@ final class KafkaWiring {
                 "groups", GroupCoordination.start(coordinators, wiring.verifier(), rights, shares.sources()));
         groupCoordinator = groups.coordinator();
         TransactionParts transactions = wiring.start(partitions, groups, opened);
-        ControlApis.register(
+        topicControllers = ControlApis.register(
                 router,
                 new ControlParts(
                         metadata,

@@ -4,6 +4,7 @@ package io.freshet.tests.link;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.link.follow.TopicScope;
 import io.freshet.broker.link.state.Link;
 import io.freshet.broker.link.state.LinkStore;
 import io.freshet.broker.link.state.LinkedTopic;
@@ -68,9 +69,12 @@ public final class LinkedCluster implements AutoCloseable {
                 LinkedTopic.copying(topic, LINK, described.topicId().toString(), System.currentTimeMillis());
         LinkStore store = store();
         assertThat(store.change(store.current()).put(entry).commit().get()).isTrue();
-        admin().createTopics(List.of(new NewTopic(topic, described.partitions().size(), (short) 1).configs(configs)))
-                .all()
-                .get();
+        try (Admin asLink = Admin.create(Map.of("bootstrap.servers", bootstrap(), "client.id", TopicScope.CLIENT_ID))) {
+            asLink.createTopics(
+                            List.of(new NewTopic(topic, described.partitions().size(), (short) 1).configs(configs)))
+                    .all()
+                    .get();
+        }
     }
 
     /** Changes the phase without any checks, and returns the new entry. */

@@ -18,6 +18,7 @@ import io.freshet.broker.link.schemas.SourceRegistries;
 import io.freshet.broker.link.source.Sealing;
 import io.freshet.broker.link.source.Sources;
 import io.freshet.broker.link.state.LinkStore;
+import io.freshet.broker.link.topics.TopicAdministration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,6 +37,7 @@ public final class LinkFeature implements Feature {
         parts.add(new SourceOffsets(context));
         parts.add(new LinkedWrites(context));
         parts.add(following);
+        parts.add(new TopicAdministration(context));
         parts.add(new Feeds(context));
         parts.add(new DigestService(context));
         SourceRegistries registries = new SourceRegistries(context, sealing);

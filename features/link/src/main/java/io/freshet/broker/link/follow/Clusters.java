@@ -61,7 +61,7 @@ final class Clusters implements AutoCloseable {
         Object bootstrap = settings.get("bootstrap.servers");
         if (local == null || !Objects.equals(bootstrap, localBootstrap)) {
             close();
-            settings.put("client.id", "freshet-link");
+            settings.put("client.id", TopicScope.CLIENT_ID);
             settings.put("request.timeout.ms", Calls.TIMEOUT_MS);
             settings.put("default.api.timeout.ms", Calls.TIMEOUT_MS);
             local = Admin.create(settings);

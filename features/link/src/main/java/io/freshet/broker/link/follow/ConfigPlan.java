@@ -76,7 +76,7 @@ record ConfigPlan(Map<String, String> set, Set<String> remove, Set<String> skipp
         }
     }
 
-    private static boolean isCopied(String name) {
+    static boolean isCopied(String name) {
         ConfigDef.ConfigKey key = KEYS.get(name);
         return key != null
                 && !key.internalConfig

@@ -57,16 +57,15 @@ final class TopicRound {
     }
 
     void run(Admin source) {
+        var purgeFailures = PurgeFailures.ask(context.broker());
         Set<String> atSource = Calls.await(source.listTopics(new ListTopicsOptions().timeoutMs(Calls.TIMEOUT_MS))
                 .names());
         List<LinkedTopic> linked = context.store().current().topicsOf(link.name()).stream()
                 .filter(topic -> topic.phase() != Phase.FINISHED)
                 .toList();
         List<String> fresh = atSource.stream()
-                .filter(Clusters.matcher(link.selection().topics()))
-                .filter(Clusters.matcher(link.selection().excludedTopics()).negate())
-                .filter(name -> !name.startsWith(Link.REHEARSAL_PREFIX) || name.equals(link.name()))
-                .filter(name -> !name.startsWith("__") && isFree(name))
+                .filter(TopicScope.selectedBy(link))
+                .filter(this::isFree)
                 .sorted()
                 .toList();
         Set<String> names = new HashSet<>(fresh);
@@ -84,7 +83,10 @@ final class TopicRound {
                     problem(
                             topic.name(),
                             "The topic was deleted at the source, or the link's user may no longer describe it. "
-                                    + "The copy is kept. Restore the permission, switch with --source-is-lost, or delete the topic here.");
+                                    + "The copy is kept. Restore the permission, "
+                                    + (topic.phase().isCopied()
+                                            ? "switch with --source-is-lost, or delete the topic here."
+                                            : "or run freshet link finish for it."));
                 } else if (isDescribed(topic.name())) {
                     follow(topic, source);
                 }
@@ -95,6 +97,23 @@ final class TopicRound {
         List<String> ready = fresh.stream().filter(this::isDescribed).toList();
         for (int i = 0; i < ready.size(); i += BATCH_SIZE) {
             link(ready.subList(i, Math.min(ready.size(), i + BATCH_SIZE)));
+        }
+        noteDeletions(atSource, Calls.await(purgeFailures));
+    }
+
+    private void noteDeletions(Set<String> atSource, Map<String, String> purgeFailures) {
+        for (LinkedTopic topic : context.store().current().topicsOf(link.name())) {
+            String name = topic.name();
+            String failure = purgeFailures.get(name);
+            if (topic.phase() == Phase.FINISHED && !exists(name)) {
+                findings.note(
+                        Subject.TOPIC,
+                        name,
+                        "The topic was deleted here after its switch, and is not copied again."
+                                + (atSource.contains(name) ? " The source still has it." : ""));
+            } else if (failure != null) {
+                findings.note(Subject.TOPIC, name, failure);
+            }
         }
     }
 
