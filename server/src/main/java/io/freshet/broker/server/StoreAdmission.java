@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -280,12 +281,16 @@ final class StoreAdmission {
     }
 
     private List<ObjectStat> listed(String prefix, int limit) {
+        return listed(prefix, limit, object -> true);
+    }
+
+    private List<ObjectStat> listed(String prefix, int limit, Predicate<ObjectStat> isWanted) {
         ObjectStore store = opened.store();
         List<ObjectStat> found = new ArrayList<>();
         ScanPosition position = ScanPosition.after("");
         while (position != null && found.size() < limit) {
             ScanPage page = Waiting.on("the listing of " + store.describe(), TIMEOUT, store.scan(prefix, position));
-            found.addAll(page.objects());
+            page.objects().stream().filter(isWanted).forEach(found::add);
             position = page.next();
         }
         return found.subList(0, Math.min(found.size(), limit));
@@ -346,8 +351,7 @@ final class StoreAdmission {
                 .map(ObjectStat::modifiedAtMs)
                 .orElse(0L);
         return Stream.of(ObjectKeys.WAL_PREFIX, ObjectKeys.DATA_PREFIX)
-                .flatMap(prefix -> listed(prefix, LISTED).stream())
-                .filter(object -> object.modifiedAtMs() > claimedAtMs)
+                .flatMap(prefix -> listed(prefix, 1, object -> object.modifiedAtMs() > claimedAtMs).stream())
                 .map(ObjectStat::key)
                 .findFirst();
     }
