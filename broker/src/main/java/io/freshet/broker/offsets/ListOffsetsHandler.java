@@ -44,6 +44,8 @@ public final class ListOffsetsHandler implements RequestHandler {
             ListOffsetsRequest.LATEST_TIERED_TIMESTAMP, 9,
             ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP, 11);
 
+    private static final int FIRST_VERSION_WITH_OFFSET_NOT_AVAILABLE = 5;
+
     private static final Found NOTHING = new Found(
             ListOffsetsResponse.UNKNOWN_TIMESTAMP,
             ListOffsetsResponse.UNKNOWN_OFFSET,
@@ -109,10 +111,37 @@ public final class ListOffsetsHandler implements RequestHandler {
             Optional<Integer> epoch = wanted.currentLeaderEpoch() == ListOffsetsResponse.UNKNOWN_EPOCH
                     ? Optional.empty()
                     : Optional.of(wanted.currentLeaderEpoch());
-            return find(partitions.require(id, Uuid.ZERO_UUID, epoch), wanted.timestamp(), body);
+            PartitionQueries log = partitions.require(id, Uuid.ZERO_UUID, epoch);
+            long time = wanted.timestamp();
+            return log.sourceEnd() == null || body.replicaId() != ListOffsetsRequest.CONSUMER_REPLICA_ID
+                    ? find(log, time, body)
+                    : find(log, time, body).thenCompose(inCopy -> orAtSource(log, time, body, inCopy));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Applications restore their state up to an end offset, so that of a copy must include what the source has acknowledged. */
+    private static CompletableFuture<Found> orAtSource(
+            PartitionQueries log, long time, ListOffsetsRequest body, Found inCopy) {
+        boolean dependsOnEnd = time >= 0
+                ? inCopy.offset() < 0
+                : time == ListOffsetsRequest.LATEST_TIMESTAMP || time == ListOffsetsRequest.MAX_TIMESTAMP;
+        if (!dependsOnEnd) {
+            return CompletableFuture.completedFuture(inCopy);
+        }
+        return log.sourceLookup().find(log.id(), time, body.isolationLevel()).handle((atSource, error) -> {
+            if (error != null) {
+                throw (body.version() >= FIRST_VERSION_WITH_OFFSET_NOT_AVAILABLE
+                                ? Errors.OFFSET_NOT_AVAILABLE
+                                : Errors.LEADER_NOT_AVAILABLE)
+                        .exception();
+            }
+            // With a leader epoch, a consumer would take the shorter copy for a truncated log.
+            return atSource.offset() > inCopy.offset()
+                    ? new Found(atSource.timestampMs(), atSource.offset(), ListOffsetsResponse.UNKNOWN_EPOCH)
+                    : inCopy;
+        });
     }
 
     private static CompletableFuture<Found> hidden(TopicPartition id) {

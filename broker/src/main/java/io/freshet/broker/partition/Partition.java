@@ -351,6 +351,11 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     }
 
     @Override
+    public SourceLookup sourceLookup() {
+        return context.rules().sourceLookup();
+    }
+
+    @Override
     public @Nullable SourceEnd sourceEnd() {
         return writeMode() == WriteMode.COPIED ? sourceEnd : null;
     }

@@ -36,6 +36,11 @@ public interface PartitionQueries extends PartitionLog {
     /** Moves the log start up to {@code newStartOffset}, at most the high watermark; durable when complete. Never moves it down. */
     CompletableFuture<Void> trim(long newStartOffset);
 
+    /** Used while the partition has a {@link #sourceEnd}. */
+    default SourceLookup sourceLookup() {
+        return SourceLookup.NONE;
+    }
+
     /** As {@link #trim}, for the offset in a client's DeleteRecords request. */
     default CompletableFuture<Void> deleteRecords(long requestedOffset) {
         long highWatermark = highWatermark();

@@ -42,6 +42,12 @@ public final class SourceEnd {
         }
     }
 
+    /** The copy will never get more than it has, so consumers must not wait. */
+    public synchronized void diverged(long logEndOffset) {
+        offset = -1;
+        reported(logEndOffset);
+    }
+
     /** False only if the source still ends before {@code wanted} long after a consumer first asked for it. */
     public synchronized boolean mayReach(long wanted) {
         if (offset < 0 || wanted <= offset) {

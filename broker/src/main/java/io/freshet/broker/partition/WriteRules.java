@@ -12,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 public final class WriteRules {
     private volatile Function<String, WriteMode> modes = topic -> WriteMode.OPEN;
     private volatile ToLongFunction<TopicPartition> keptFrom = partition -> Long.MAX_VALUE;
+    private volatile SourceLookup sourceLookup = SourceLookup.NONE;
     private volatile RecordDeleter deleter = (log, offset, locally) -> locally.apply(offset);
 
     /** Replaces the lookup of a topic's mode. */
@@ -23,6 +24,14 @@ public final class WriteRules {
     public synchronized void keep(ToLongFunction<TopicPartition> guard) {
         ToLongFunction<TopicPartition> earlier = keptFrom;
         keptFrom = partition -> Math.min(earlier.applyAsLong(partition), guard.applyAsLong(partition));
+    }
+
+    public void useSourceLookup(SourceLookup installed) {
+        sourceLookup = installed;
+    }
+
+    SourceLookup sourceLookup() {
+        return sourceLookup;
     }
 
     public void useDeleter(RecordDeleter installed) {

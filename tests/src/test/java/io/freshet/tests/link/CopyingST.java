@@ -3,7 +3,6 @@ package io.freshet.tests.link;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.broker.link.copy.CopyStatus;
@@ -34,7 +33,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -121,8 +119,8 @@ class CopyingST {
         cluster.putTopic(source, topic, Map.of());
         awaitRange(topic, 37, 100);
         Batches.assertEqual(source.admin(), cluster.admin(), topic);
-        assertThatThrownBy(() -> deleteBefore(cluster.admin(), topic, 50))
-                .hasCauseInstanceOf(PolicyViolationException.class);
+        deleteBefore(cluster.admin(), topic, 50);
+        awaitRange(topic, 50, 100);
 
         cluster.brokers.stop(1);
         produce(topic, 100, Map.of());

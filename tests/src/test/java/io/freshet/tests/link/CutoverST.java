@@ -93,6 +93,7 @@ class CutoverST {
             stopped.countDown();
         }
         writer.get();
+        commit(cluster.admin(), topic, 0);
         awaitSuccess("finish", topic);
         Batches.assertEqual(source.admin(), cluster.admin(), topic);
         assertThat(run("return", topic, 0, false).message()).contains("no way back");

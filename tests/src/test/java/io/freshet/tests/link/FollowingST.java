@@ -105,8 +105,8 @@ class FollowingST {
         Batches.awaitEqual(source.admin(), cluster.admin(), topic);
         assertThat(config(topic, "retention.ms")).isEqualTo("-1");
 
-        cluster.admin().deleteTopics(List.of(topic)).all().get();
-        eventually(() -> assertThat(entry(topic).phase()).isEqualTo(Phase.FINISHED));
+        cluster.setPhase(topic, Phase.FINISHED);
+        eventually(() -> cluster.admin().deleteTopics(List.of(topic)).all().get());
         awaitRound();
         assertThat(cluster.admin().listTopics().names().get()).doesNotContain(topic);
     }

@@ -57,6 +57,7 @@ class GatesST {
 
         link.assertRejected("check", taken + ": The topic is not copied");
         link.succeed("switch", Gate.TOPICS);
+        link.assertRejected("check", "already switched", taken);
         link.assertRejected("finish", taken, "--accept topics");
     }
 
@@ -76,11 +77,24 @@ class GatesST {
     }
 
     @Test
+    void aWriteToTheSourceAfterTheSwitchBlocksTheFinish() throws Exception {
+        OwnLink link = OwnLink.create("forgotten", source, cluster);
+        TopicPartition partition = link.add(link.topicWith(1));
+        link.succeed("switch");
+        OwnLink.write(cluster.bootstrap(), partition, 1, "all");
+        Batches.awaitEqual(source.admin(), cluster.admin(), partition.topic());
+        OwnLink.write(source.bootstrap(), partition, 1, "all");
+
+        link.assertRejected("finish", partition + " before offset 3 that this cluster lacks");
+    }
+
+    @Test
     void aGroupAtTheSourceBlocksTheFinish() throws Exception {
         OwnLink link = OwnLink.create("stranded", source, cluster);
         TopicPartition partition = link.add(link.topicWith(2));
         link.commit(source.admin(), partition, 0);
         link.succeed("switch");
+        link.assertRejected("finish", "may still read at the source: stranded");
         try (var consumer = link.consumer(source.bootstrap())) {
             consumer.subscribe(List.of(partition.topic()));
             nextOffset(consumer::poll, partition);

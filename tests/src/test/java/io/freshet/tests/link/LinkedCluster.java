@@ -9,6 +9,7 @@ import io.freshet.broker.link.state.Link;
 import io.freshet.broker.link.state.LinkStore;
 import io.freshet.broker.link.state.LinkedTopic;
 import io.freshet.broker.link.state.Phase;
+import io.freshet.cli.fleet.LocalZones;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.tests.BrokersInOneProcess;
 import java.lang.reflect.Field;
@@ -28,6 +29,10 @@ public final class LinkedCluster implements AutoCloseable {
 
     public LinkedCluster(Path folder, int size, Map<String, String> overrides) {
         brokers = new BrokersInOneProcess(folder, size, overrides);
+    }
+
+    public LinkedCluster(Path folder, int size, Map<String, String> overrides, LocalZones zones) {
+        brokers = new BrokersInOneProcess(folder, size, overrides, zones);
     }
 
     public String bootstrap() {

@@ -110,6 +110,7 @@ class ManyLinkedPartitionsST {
             awaitTrue(() -> ends(source.admin()).equals(ends(cluster.admin())));
             print("the feed caught up in %d ms", msSince(start));
             idle("switched", folder);
+            commit(cluster.admin(), 5);
             succeed("finish");
 
             assertThat(ends(source.admin()).values().stream()

@@ -61,6 +61,7 @@ class MigrationGuideIT {
                 Batches.awaitEqual(source.admin(), cluster.admin(), topic);
 
                 follow("Switch");
+                commit(cluster.admin());
                 follow("Finish");
                 write(moved);
                 assertThat(endOf(cluster.admin())).isEqualTo(end);

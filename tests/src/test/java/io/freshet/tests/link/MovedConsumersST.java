@@ -6,6 +6,7 @@ import static io.freshet.tests.link.OwnLink.nextOffset;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.cli.fleet.LocalZones;
 import io.freshet.tests.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +46,14 @@ class MovedConsumersST {
         cluster = new LinkedCluster(
                 folder.resolve("freshet"),
                 2,
-                Map.of("group.initial.rebalance.delay.ms", "0", "share.coordinator.state.topic.num.partitions", "1"));
+                Map.of(
+                        "group.initial.rebalance.delay.ms",
+                        "0",
+                        "share.coordinator.state.topic.num.partitions",
+                        "1",
+                        "zone.routing",
+                        "on"),
+                LocalZones.parse("a,b"));
     }
 
     @AfterAll
@@ -67,9 +75,16 @@ class MovedConsumersST {
                 .get()
                 .timestamp();
 
+        for (String zone : List.of("a", "b")) { // one of them is served by a proxy
+            try (var consumer = link.consumer(cluster.bootstrap(), "freshet_az=" + zone)) {
+                consumer.assign(List.of(partition));
+                assertThat(consumer.endOffsets(List.of(partition))).containsValue(21L);
+                assertThat(consumer.position(partition)).isEqualTo(15);
+                assertThat(consumer.poll(Duration.ofSeconds(2))).isEmpty();
+            }
+        }
         try (var consumer = link.consumer(cluster.bootstrap())) {
             consumer.assign(List.of(partition));
-            assertThat(consumer.endOffsets(List.of(partition))).containsValue(21L);
             assertThat(consumer.offsetsForTimes(Map.of(partition, lastMs)).values())
                     .extracting(found -> found.offset())
                     .containsExactly(20L);

@@ -102,10 +102,16 @@ record OwnLink(String name, SourceKafka source, LinkedCluster cluster) {
     }
 
     KafkaConsumer<String, String> consumer(String bootstrap) {
+        return consumer(bootstrap, name);
+    }
+
+    KafkaConsumer<String, String> consumer(String bootstrap, String clientId) {
         return new KafkaConsumer<>(
                 Map.of(
                         "bootstrap.servers",
                         bootstrap,
+                        "client.id",
+                        clientId,
                         "group.id",
                         name,
                         "enable.auto.commit",

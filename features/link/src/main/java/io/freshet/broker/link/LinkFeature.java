@@ -7,7 +7,6 @@ import io.freshet.broker.link.admin.LinkCommands;
 import io.freshet.broker.link.context.LinkContext;
 import io.freshet.broker.link.context.LinkPart;
 import io.freshet.broker.link.copy.Copying;
-import io.freshet.broker.link.copy.SourceOffsets;
 import io.freshet.broker.link.cutover.CutoverService;
 import io.freshet.broker.link.digest.DigestService;
 import io.freshet.broker.link.feed.Feeds;
@@ -34,7 +33,7 @@ public final class LinkFeature implements Feature {
         context = new LinkContext(broker, new LinkStore(broker.metadata()), new Sources(sealing::open));
         Following following = new Following(context);
         parts.add(new Copying(context));
-        parts.add(new SourceOffsets(context));
+
         parts.add(new LinkedWrites(context));
         parts.add(following);
         parts.add(new TopicAdministration(context));

@@ -30,6 +30,7 @@ public final class Copying implements LinkPart {
                 .partitions()
                 .writeRules()
                 .useModes(topic -> modeOf(context.store().current().topic(topic)));
+        broker.topics().partitions().writeRules().useSourceLookup(new SourceOffsets(context));
         broker.endpoints().questions().add(CopyStatuses.SUBJECT, question -> {
             LinkCopier copier = copiers.get(question.parameters().getOrDefault(CopyStatuses.LINK, ""));
             return CompletableFuture.completedFuture(

@@ -102,7 +102,7 @@ final class PartitionCopy {
         CopyIncidents stored = parts.incidents.of(log.id());
         progress.include(stored);
         if (progress.state() == State.DIVERGED) {
-            log.sourceHas(log.logEndOffset()); // Consumers must not wait for more.
+            Optional.ofNullable(log.sourceEnd()).ifPresent(end -> end.diverged(log.logEndOffset()));
         }
         if (progress.state() == State.DIVERGED && stored.divergence().isEmpty() && parts.incidents.isIdle()) {
             String message = "Stopped because of " + id() + ". " + progress.problem();

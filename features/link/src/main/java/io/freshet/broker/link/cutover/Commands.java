@@ -48,12 +48,22 @@ final class Commands {
         Selected selected = select(request, false);
         List<LinkedTopic> topics = selected.in(Phase.COPYING);
         if (topics.isEmpty()) {
-            return result(true, "The topics are already switched.", selected.topics());
+            return alreadySwitched(selected, request);
         }
         List<GateResult> results = gates.evaluate(GatedStep.SWITCH, selected.link(), topics, request);
         String failed = failed(results, selected, request);
         return result(
                 failed.isEmpty(), failed.isEmpty() ? "The topics are ready to be switched." : failed, topics, results);
+    }
+
+    private CutoverResult alreadySwitched(Selected selected, CutoverRequest request) {
+        boolean hasSource =
+                !request.sourceIsLost() && selected.in(Phase.SWITCHED).stream().anyMatch(LinkedTopic::hasWayBack);
+        List<GateResult> results =
+                hasSource ? gates.evaluate(GatedStep.SWITCH_AGAIN, selected.link(), List.of(), request) : List.of();
+        String failed = failed(results, selected, request);
+        return result(
+                failed.isEmpty(), ("The topics are already switched. " + failed).strip(), selected.topics(), results);
     }
 
     CutoverResult checkDeletion(CutoverRequest request) {
@@ -67,7 +77,7 @@ final class Commands {
         Selected selected = select(request, true);
         List<LinkedTopic> topics = selected.in(Phase.COPYING);
         if (topics.isEmpty()) {
-            return result(true, "The topics are already switched.", selected.topics());
+            return alreadySwitched(selected, request);
         }
         if (request.sourceIsLost()) {
             return switchWithoutSource(selected, topics);
@@ -95,10 +105,17 @@ final class Commands {
         new Deadline(clock, WAIT_MS)
                 .await("reading the state of the copy", clusters.copies(selected.link()))
                 .forEach((partition, copy) -> ends.put(partition, copy.endOffset()));
-        ends.keySet().retainAll(clusters.leaderEpochs(names(topics)).keySet());
+        Set<TopicPartition> silent =
+                new HashSet<>(clusters.leaderEpochs(names(topics)).keySet());
+        ends.keySet().retainAll(silent);
+        silent.removeAll(ends.keySet());
         Handover.Outcome outcome = handover(selected, topics, Phase.SWITCHING).switchWithoutSource();
         List<String> warnings = new ArrayList<>(outcome.warnings());
         if (outcome.failure().isEmpty()) {
+            if (!silent.isEmpty()) {
+                warnings.add("The end of " + Sentences.list(silent)
+                        + " is unknown. Reset the groups whose offsets are beyond it.");
+            }
             try {
                 warnings.addAll(new Deadline(clock, WAIT_MS)
                         .await("lowering the group offsets", clusters.limitGroupOffsets(ends)));

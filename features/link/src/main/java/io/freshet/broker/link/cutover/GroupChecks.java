@@ -50,6 +50,11 @@ record GroupChecks(LinkContext context, GroupSync groups, Link link, Set<String>
                 "These groups still read the topics at the source, and would get no more records: ",
                 readers,
                 "Move them to this cluster.");
+        report(
+                found,
+                "These groups commit without members, as Flink does, and have not committed here, so they may still read at the source: ",
+                groups.unmovedWithoutMembers(link, result.outcomes(), topics),
+                "Move them, or delete them there.");
         List<Group> pending = result.outcomes().stream()
                 .filter(outcome -> outcome.problem().isEmpty()
                         && outcome.pending().stream().anyMatch(position -> topics.contains(position.topic())))
@@ -92,7 +97,7 @@ record GroupChecks(LinkContext context, GroupSync groups, Link link, Set<String>
         List<String> found = new ArrayList<>();
         report(
                 found,
-                "These groups may have offsets beyond the copy, and would skip new records: ",
+                "These groups may skip records, because their positions are beyond the copy or could not be stored: ",
                 groups.limitTo(ends),
                 "Stop them, and reset their offsets with kafka-consumer-groups.sh.");
         return found;
@@ -100,6 +105,13 @@ record GroupChecks(LinkContext context, GroupSync groups, Link link, Set<String>
 
     private List<String> notCopied(GroupSync.Result result) {
         List<String> found = sentences(result.problems());
+        if (!new SourceReader(
+                        context.sources().admin(link),
+                        link,
+                        context.broker().services().clock())
+                .listsAllGroups()) {
+            found.add("The source may hide groups from the link's user. Grant it Describe on the cluster there.");
+        }
         report(
                 found,
                 "The offsets of these groups, which read the topics, are not copied: ",

@@ -79,8 +79,10 @@ final class LiveChecks implements Gates.Checks {
                         .thenApply(LiveChecks::content);
             case SCHEMAS -> schemas.check(link);
             case WAY_BACK ->
-                clusters.reports(link, names)
-                        .thenCompose(reports -> clusters.read(link, source -> wayBack(source, reports, names)));
+                step == GatedStep.FINISH
+                        ? foreignRecords(link, names)
+                        : clusters.reports(link, names)
+                                .thenCompose(reports -> clusters.read(link, source -> wayBack(source, reports, names)));
         };
     }
 
@@ -126,6 +128,26 @@ final class LiveChecks implements Gates.Checks {
         return Stream.concat(problems, copying.stream()).toList();
     }
 
+    /** An idle feed finds them only at its next check. The source is read first, so what the feed sends meanwhile does not count. */
+    private CompletableFuture<List<String>> foreignRecords(Link link, List<String> names) {
+        return clusters.source(link, names)
+                .thenCompose(source -> clusters.feeds(link)
+                        .thenApply(feeds -> source.ends().entrySet().stream()
+                                .filter(end -> {
+                                    Clusters.Report feed = feeds.get(end.getKey());
+                                    return feed != null
+                                            && (end.getValue() > feed.endOffset()
+                                                    || (!feed.failure().isEmpty()
+                                                            && end.getValue() > feed.reachedOffset()));
+                                })
+                                .map(
+                                        end -> "The source has records of " + end.getKey() + " before offset "
+                                                + end.getValue()
+                                                + " that this cluster lacks. Move the producer that wrote them, and produce them here again.")
+                                .sorted()
+                                .toList()));
+    }
+
     private List<String> localTransactions(List<String> names) {
         List<String> ids = clusters.local().transactionsIn(names);
         return ids.isEmpty()
@@ -159,7 +181,7 @@ final class LiveChecks implements Gates.Checks {
 
     private static List<String> groups(GatedStep step, GroupChecks checks) {
         return switch (step) {
-            case SWITCH -> checks.beforeSwitch();
+            case SWITCH, SWITCH_AGAIN -> checks.beforeSwitch();
             case FINISH -> checks.beforeFinish();
             case DELETE -> checks.beforeDelete();
             case RETURN, RETURN_GROUPS -> checks.writeToSource();

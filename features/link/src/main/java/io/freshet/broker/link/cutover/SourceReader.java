@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeProducersResult;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
@@ -26,6 +27,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -145,6 +147,17 @@ final class SourceReader extends ClusterReader {
                 SecurityDisabledException.class,
                 "reading the source's ACLs",
                 admin.describeAcls(AclBindingFilter.ANY).values());
+    }
+
+    /** Assumed before Kafka 2.3, which does not report permissions. */
+    boolean listsAllGroups() {
+        var lacking = admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
+                .authorizedOperations()
+                .thenApply(allowed -> allowed == null || allowed.contains(AclOperation.DESCRIBE)
+                        ? List.<AclOperation>of()
+                        : List.of(AclOperation.DESCRIBE));
+        return getUnless(UnsupportedVersionException.class, "reading the permissions of the link's user", lacking)
+                .isEmpty();
     }
 
     /** The shortest of a few. */

@@ -39,4 +39,9 @@ record Baseline(long sourceOffset, String local, boolean isPending) {
         boolean hasSourceChanged = source != sourceOffset;
         return text(here).equals(local) ? hasSourceChanged || isPending : hasSourceChanged && source < here.offset();
     }
+
+    /** Whether no consumer has replaced the offset that was copied. */
+    boolean isCopy(OffsetAndMetadata here) {
+        return here.offset() == sourceOffset && here.leaderEpoch().isEmpty();
+    }
 }

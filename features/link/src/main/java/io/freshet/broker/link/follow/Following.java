@@ -128,6 +128,11 @@ public final class Following implements LinkPart {
                     "follow the topics",
                     () -> new TopicRound(context, clusters, link, findings).run(source));
             new AccessRound(context, clusters, link, findings).run(source);
+            if (requested != null) {
+                // The gates compare the groups themselves, which can take longer than a request may.
+                requested.complete(
+                        new FollowStatus(nodeId, startMs, List.copyOf(findings.problems), List.copyOf(findings.notes)));
+            }
             findings.attempt(Subject.GROUP, "copy group offsets", () -> groups.follow(link, findings));
         } catch (RuntimeException e) {
             findings.problem(Subject.SOURCE, "", String.valueOf(e.getMessage()));

@@ -65,7 +65,7 @@ final class GroupOffsets {
             } else {
                 incoming.put(partition, withoutEpoch(there));
             }
-        } else if (there == null || there.offset() != here.offset()) {
+        } else if (there == null ? baseline == null || !baseline.isCopy(here) : there.offset() != here.offset()) {
             if (there != null && baseline != null && baseline.prefersSource(there.offset(), here)) {
                 incoming.put(partition, withoutEpoch(there));
             } else {

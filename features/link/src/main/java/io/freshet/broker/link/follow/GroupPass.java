@@ -25,11 +25,15 @@ import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.image.TopicImage;
 
 /** Compares the offsets of some groups in both clusters, commits what is newer, and then stores the baselines. Used once; it blocks. */
 final class GroupPass {
+    /** A group whose coordinator at the source is down must not make the others of its pass time out. */
+    private static final int SOURCE_TIMEOUT_MS = 3_000;
+
     private final LinkContext context;
-    private final Clusters clusters;
+
     private final Link link;
     private final Groups source;
     private final Groups local;
@@ -39,9 +43,9 @@ final class GroupPass {
 
     GroupPass(LinkContext context, Clusters clusters, Link link) {
         this.context = context;
-        this.clusters = clusters;
+
         this.link = link;
-        source = new Groups(clusters.source(link));
+        source = new Groups(clusters.source(link), SOURCE_TIMEOUT_MS);
         local = new Groups(clusters.local());
         links = context.store().current();
     }
@@ -94,12 +98,16 @@ final class GroupPass {
         });
     }
 
+    /** In a copy that has diverged, the same offset means different records in the two clusters. */
     private boolean isFollowed(TopicPartition partition) {
         LinkedTopic topic = links.topic(partition.topic());
+        TopicImage copy = context.broker().metadata().image().topics().getTopic(partition.topic());
         return topic != null
                 && topic.link().equals(link.name())
                 && GroupSync.isFollowed(topic)
-                && partition.partition() < clusters.localPartitions(topic.name());
+                && copy != null
+                && copy.partitions().containsKey(partition.partition())
+                && links.incidents(copy.name(), copy.id()).divergence().isEmpty();
     }
 
     private LinkedTopic linked(TopicPartition partition) {

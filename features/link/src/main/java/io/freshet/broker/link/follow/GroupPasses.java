@@ -35,7 +35,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 final class GroupPasses implements AutoCloseable {
     private static final String SUBJECT = "link.groups";
     private static final String REQUEST = "request";
-    private static final int GROUPS_PER_PASS = 200;
+    private static final int GROUPS_PER_PASS = 100;
     private static final int MAX_WAITING = 10_000;
 
     /** After the source did not respond, callers still trigger a pass, but for this long they do not wait for it. */

@@ -6,6 +6,7 @@ import io.freshet.broker.api.DelegatingRequest;
 import io.freshet.broker.api.Replies;
 import io.freshet.broker.feature.FeatureContext;
 import io.freshet.broker.link.context.LinkContext;
+import io.freshet.broker.link.source.Sources;
 import io.freshet.broker.link.state.Link;
 import io.freshet.broker.link.state.LinkStore;
 import io.freshet.broker.link.state.LinkedTopic;
@@ -15,11 +16,9 @@ import io.freshet.common.FreshetException;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +56,10 @@ final class GroupPositions {
     private static final Logger LOG = LoggerFactory.getLogger(GroupPositions.class);
     private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
+    /** librdkafka reads this as "look it up again". After a rebalance, it would reset a partition with -1 despite the error. */
+    private static final long UNKNOWN_OFFSET = -1000;
+
+    private final Sources sources;
     private final LinkStore store;
     private final FeatureContext broker;
     private final GroupPasses passes;
@@ -64,9 +67,17 @@ final class GroupPositions {
     private volatile long nextWarningNs;
 
     /** The outcome for one link, and the topics of that link that a request has. */
-    private record Compared(Link link, List<LinkedTopic> topics, GroupOutcome outcome) {}
+    private record Compared(Link link, Map<String, LinkedTopic> topics, GroupOutcome outcome) {
+        Map<TopicPartition, GroupOutcome.Position> pending() {
+            return outcome.pending().stream()
+                    .collect(Collectors.toMap(
+                            position -> new TopicPartition(position.topic(), position.partition()),
+                            position -> position));
+        }
+    }
 
     GroupPositions(LinkContext context, GroupPasses passes) {
+        this.sources = context.sources();
         this.store = context.store();
         this.broker = context.broker();
         this.passes = passes;
@@ -156,7 +167,7 @@ final class GroupPositions {
         topics.distinct()
                 .flatMap(name -> Stream.ofNullable(links.topic(name)))
                 .filter(GroupSync::isFollowed)
-                .collect(Collectors.groupingBy(LinkedTopic::link))
+                .collect(Collectors.groupingBy(LinkedTopic::link, Collectors.toMap(LinkedTopic::name, topic -> topic)))
                 .forEach((name, own) -> links.link(name)
                         .ifPresent(link -> comparisons.add(
                                 passes.compare(link, group).thenApply(outcome -> new Compared(link, own, outcome)))));
@@ -170,11 +181,16 @@ final class GroupPositions {
         List<OffsetFetchResponseGroup> groups = new ArrayList<>();
         for (OffsetFetchRequestGroup asked : request.groups()) {
             OffsetFetchResponseGroup group = stored.group(asked.groupId());
-            boolean isKnown = group.errorCode() != Errors.NONE.code()
-                    || byGroup.getOrDefault(asked.groupId(), List.of()).stream()
-                            .allMatch(compared -> complete(group, compared));
+            boolean isKnown = true;
+            if (group.errorCode() == Errors.NONE.code()) {
+                for (Compared compared : byGroup.getOrDefault(asked.groupId(), List.of())) {
+                    isKnown &= complete(group, compared);
+                }
+            }
+            // Only a client that requires stable offsets retries the error of a partition. librdkafka does not always
+            // retry that of a group.
             groups.add(
-                    isKnown
+                    isKnown || request.requireStable()
                             ? group
                             : OffsetFetchResponse.groupError(
                                     asked, Errors.COORDINATOR_LOAD_IN_PROGRESS, request.version()));
@@ -182,67 +198,71 @@ final class GroupPositions {
         return new OffsetFetchResponse.Builder(groups).build(request.version());
     }
 
-    /** Puts the pending positions into the response. False if a position is unknown. */
+    /** Puts the pending positions into the response, and marks the unknown ones. False if there are any of those. */
     private boolean complete(OffsetFetchResponseGroup group, Compared compared) {
-        Map<TopicPartition, OffsetFetchResponsePartitions> partitions = new HashMap<>();
-        Set<String> withOffsets = new HashSet<>();
+        Map<TopicPartition, GroupOutcome.Position> pending = compared.pending();
+        boolean isKnown = true;
         for (var topic : group.topics()) {
-            String name = nameOf(topic.name(), topic.topicId());
+            LinkedTopic linked = compared.topics.get(nameOf(topic.name(), topic.topicId()));
             for (OffsetFetchResponsePartitions partition : topic.partitions()) {
-                partitions.put(new TopicPartition(name, partition.partitionIndex()), partition);
-                if (partition.committedOffset() >= 0) {
-                    withOffsets.add(name);
+                if (linked == null || partition.errorCode() != Errors.NONE.code()) {
+                    continue;
+                }
+                GroupOutcome.Position position =
+                        pending.get(new TopicPartition(linked.name(), partition.partitionIndex()));
+                if (!isKnown(compared, linked, partition.committedOffset() >= 0)) {
+                    partition.setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code()).setCommittedOffset(UNKNOWN_OFFSET);
+                    isKnown = false;
+                } else if (position != null) {
+                    partition
+                            .setCommittedOffset(position.offset())
+                            .setMetadata(position.metadata())
+                            .setCommittedLeaderEpoch(RecordBatch.NO_PARTITION_LEADER_EPOCH);
                 }
             }
         }
-        for (GroupOutcome.Position position : compared.outcome.pending()) {
-            OffsetFetchResponsePartitions partition =
-                    partitions.get(new TopicPartition(position.topic(), position.partition()));
-            if (partition != null && partition.errorCode() == Errors.NONE.code()) {
-                partition
-                        .setCommittedOffset(position.offset())
-                        .setMetadata(position.metadata())
-                        .setCommittedLeaderEpoch(RecordBatch.NO_PARTITION_LEADER_EPOCH);
-            }
+        return isKnown;
+    }
+
+    private CompletableFuture<Long> shareStart(String group, Uuid topicId, int index, long storedOffset) {
+        TopicPartition partition = new TopicPartition(nameOf("", topicId), index);
+        var comparisons = compare(store.current(), new Group(group, true), Stream.of(partition.topic()));
+        if (comparisons.isEmpty()) {
+            return CompletableFuture.completedFuture(storedOffset);
         }
-        return compared.topics.stream().allMatch(topic -> isKnown(compared, topic, withOffsets.contains(topic.name())));
+        return comparisons.get(0).thenCompose(compared -> {
+            if (!isKnown(compared, Objects.requireNonNull(compared.topics.get(partition.topic())), storedOffset >= 0)) {
+                throw new FreshetException(
+                        ErrorKind.UNAVAILABLE,
+                        "The group's position in " + partition + " at the source is unknown; retry");
+            }
+            GroupOutcome.Position pending = compared.pending().get(partition);
+            if (pending != null || storedOffset >= 0) {
+                return CompletableFuture.completedFuture(pending == null ? storedOffset : pending.offset());
+            }
+            return sources.adminAsync(compared.link)
+                    .thenCompose(source -> new Groups(source).requireShareState(group, partition))
+                    .thenApply(done -> storedOffset);
+        });
     }
 
-    private CompletableFuture<Long> shareStart(String group, Uuid topicId, int partition, long storedOffset) {
-        String topic = nameOf("", topicId);
-        return Calls.all(compare(store.current(), new Group(group, true), Stream.of(topic)))
-                .thenApply(all -> {
-                    if (!all.stream()
-                            .allMatch(compared -> isKnown(compared, compared.topics.get(0), storedOffset >= 0))) {
-                        throw new FreshetException(
-                                ErrorKind.UNAVAILABLE,
-                                "The group's position at the source of topic " + topic + " is unknown; retry");
-                    }
-                    return all.stream()
-                            .flatMap(compared -> compared.outcome.pending().stream())
-                            .filter(position -> position.topic().equals(topic) && position.partition() == partition)
-                            .map(GroupOutcome.Position::offset)
-                            .findFirst()
-                            .orElse(storedOffset);
-                });
-    }
-
-    /** The consumers of a switched topic must not depend on the source, and the link's user needs no access to groups that only run here. */
-    private boolean isKnown(Compared compared, LinkedTopic topic, boolean hasOffsets) {
+    /** An outage of the source must not stop the moved consumers of a switched topic, and the link's user needs no access to groups that only run here. */
+    private boolean isKnown(Compared compared, LinkedTopic topic, boolean hasOffset) {
         GroupOutcome outcome = compared.outcome;
         if (outcome.status() == GroupOutcome.Status.COMPARED) {
             return true;
         }
         boolean isDenied = outcome.status() == GroupOutcome.Status.DENIED;
-        boolean isKnown = (isDenied
-                        || (outcome.status() == GroupOutcome.Status.UNKNOWN
-                                && topic.phase().isFed()))
-                && (hasOffsets || !isSelected(compared.link, outcome.group()));
+        boolean isKnown = isDenied
+                ? hasOffset || !isSelected(compared.link, outcome.group())
+                : hasOffset
+                        && outcome.status() == GroupOutcome.Status.UNKNOWN
+                        && topic.phase().isFed();
         long nowNs = broker.services().clock().nanoTime();
         if (!(isDenied && isKnown) && nowNs - nextWarningNs >= 0) {
             nextWarningNs = nowNs + WARNING_INTERVAL_NS;
             LOG.warn(
-                    "Group {} {} in topic {} of link {}. {}",
+                    "Group {} {} in topic {} of link {}. If the source is gone, switch and finish the topic. {}",
                     outcome.group(),
                     isKnown ? "continues at this cluster's offsets" : "is waiting for its position",
                     topic.name(),

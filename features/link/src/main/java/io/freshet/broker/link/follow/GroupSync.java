@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
@@ -122,25 +123,59 @@ public final class GroupSync {
         return clusters.local();
     }
 
-    /** Lowers the offsets of records that were never copied, because new records take their place. Returns the groups for which that failed. */
+    /**
+     * For topics that have lost their source. Commits the pending positions, and lowers the offsets of records that were never copied,
+     * because new records take their place. Returns the groups for which that failed.
+     */
     public Set<Group> limitTo(Map<TopicPartition, Long> ends) {
         Groups local = new Groups(clusters.local());
+        Set<Group> groups = local.list().keySet();
         Set<Group> failed = new HashSet<>();
+        var baselines =
+                local.offsets(groups.stream().map(Group::baselines).collect(Collectors.toSet()), (group, error) -> {
+                    throw error;
+                });
         Map<Group, Future<Void>> commits = new HashMap<>();
-        local.offsets(local.list().keySet(), (group, e) -> failed.add(group)).forEach((group, offsets) -> {
-            Map<TopicPartition, OffsetAndMetadata> lowered = new HashMap<>();
-            offsets.forEach((partition, committed) -> {
-                long end = ends.getOrDefault(partition, Long.MAX_VALUE);
-                if (committed.offset() > end) {
-                    lowered.put(partition, new OffsetAndMetadata(end, committed.metadata()));
+        local.offsets(groups, (group, e) -> failed.add(group)).forEach((group, offsets) -> {
+            Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>(offsets);
+            baselines.getOrDefault(group.baselines(), Map.of()).forEach((partition, stored) -> {
+                Baseline baseline = Baseline.decode(stored);
+                OffsetAndMetadata here = offsets.get(partition);
+                if (here == null ? baseline.isPending() : baseline.prefersSource(baseline.sourceOffset(), here)) {
+                    next.put(partition, new OffsetAndMetadata(baseline.sourceOffset()));
                 }
             });
-            if (!lowered.isEmpty()) {
-                commits.put(group, local.commit(group, lowered));
+            next.keySet().retainAll(ends.keySet());
+            next.replaceAll((partition, position) -> {
+                long end = Objects.requireNonNull(ends.get(partition));
+                return position.offset() > end ? new OffsetAndMetadata(end, position.metadata()) : position;
+            });
+            next.entrySet().removeAll(offsets.entrySet());
+            if (!next.isEmpty()) {
+                commits.put(group, local.commit(group, next));
             }
         });
         Calls.each(commits, (group, e) -> failed.add(group));
         return failed;
+    }
+
+    /** Those of the groups that never have members, and whose offsets for the topics here are only copies. */
+    public Set<Group> unmovedWithoutMembers(Link link, List<GroupOutcome> outcomes, Set<String> topics) {
+        Groups local = new Groups(clusters.local());
+        Set<Group> groups = local.withoutProtocol();
+        groups.retainAll(new Groups(clusters.source(link)).withoutProtocol());
+        groups.retainAll(outcomes.stream()
+                .filter(outcome -> Collections.disjoint(outcome.movedTopics(), topics))
+                .map(GroupOutcome::group)
+                .collect(Collectors.toSet()));
+        local.offsets(Set.copyOf(groups), (group, e) -> {})
+                .forEach((group, offsets) -> offsets.forEach((partition, committed) -> {
+                    if (topics.contains(partition.topic())
+                            && committed.leaderEpoch().isPresent()) {
+                        groups.remove(group);
+                    }
+                }));
+        return groups;
     }
 
     private static Map<Group, Boolean> selected(Link link, Admin cluster, boolean isSelected) {

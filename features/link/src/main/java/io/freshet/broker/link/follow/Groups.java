@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.link.follow;
 
+import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +21,7 @@ import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.AlterShareGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
+import org.apache.kafka.clients.admin.DescribeShareGroupsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
@@ -33,17 +36,21 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** The groups of one cluster. Methods that do not return a future block. */
-record Groups(Admin admin) {
+record Groups(Admin admin, int readTimeoutMs) {
+    Groups(Admin admin) {
+        this(admin, Calls.TIMEOUT_MS);
+    }
+
     /** All groups, and whether each has members. */
     Map<Group, Boolean> list() {
         Map<Group, Boolean> groups = new HashMap<>();
         Set<String> withoutState = new HashSet<>();
-        for (GroupListing group : Calls.await(admin.listGroups(new ListGroupsOptions().timeoutMs(Calls.TIMEOUT_MS))
-                .all())) {
+        for (GroupListing group : listings()) {
             GroupState state = group.groupState().orElse(GroupState.UNKNOWN);
             groups.put(
                     new Group(group.groupId(), group.type().equals(Optional.of(GroupType.SHARE))),
@@ -57,6 +64,42 @@ record Groups(Admin admin) {
                 .forEach((name, group) ->
                         groups.put(new Group(name, false), !group.members().isEmpty()));
         return groups;
+    }
+
+    private Collection<GroupListing> listings() {
+        return Calls.await(admin.listGroups(new ListGroupsOptions().timeoutMs(Calls.TIMEOUT_MS))
+                .all());
+    }
+
+    /** The groups that have never had members, such as those of consumers that assign their own partitions. */
+    Set<Group> withoutProtocol() {
+        return listings().stream()
+                .filter(group -> group.protocol().isEmpty())
+                .map(group -> new Group(group.groupId(), false))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Fails if the share group exists but its state for the partition is unavailable, which {@link #offsets} reports as no offset. */
+    CompletableFuture<Boolean> requireShareState(String group, TopicPartition partition) {
+        var wanted = Map.of(group, new ListShareGroupOffsetsSpec().topicPartitions(List.of(partition)));
+        return admin.describeShareGroups(List.of(group), new DescribeShareGroupsOptions().timeoutMs(readTimeoutMs))
+                .all()
+                .toCompletionStage()
+                .thenCompose(exists -> admin.listShareGroupOffsets(
+                                wanted, new ListShareGroupOffsetsOptions().timeoutMs(readTimeoutMs))
+                        .partitionsToOffsetInfo(group)
+                        .toCompletionStage())
+                .handle((offsets, error) -> {
+                    if (error == null
+                            ? !offsets.containsKey(partition)
+                            : FreshetException.unwrap(error) instanceof RetriableException) {
+                        throw new FreshetException(
+                                ErrorKind.UNAVAILABLE,
+                                "The source did not return the group's position in " + partition + "; retry");
+                    }
+                    return true;
+                })
+                .toCompletableFuture();
     }
 
     /** Leaves out what is no consumer group, or may not be described. */
@@ -108,10 +151,10 @@ record Groups(Admin admin) {
             Set<Group> groups, BiConsumer<Group, FreshetException> onFailure) {
         var committed = admin.listConsumerGroupOffsets(
                 specs(groups, false, ListConsumerGroupOffsetsSpec::new),
-                new ListConsumerGroupOffsetsOptions().timeoutMs(Calls.TIMEOUT_MS));
+                new ListConsumerGroupOffsetsOptions().timeoutMs(readTimeoutMs));
         var shared = admin.listShareGroupOffsets(
                 specs(groups, true, ListShareGroupOffsetsSpec::new),
-                new ListShareGroupOffsetsOptions().timeoutMs(Calls.TIMEOUT_MS));
+                new ListShareGroupOffsetsOptions().timeoutMs(readTimeoutMs));
         Map<Group, Future<Map<TopicPartition, OffsetAndMetadata>>> results = new HashMap<>();
         for (Group group : groups) {
             results.put(

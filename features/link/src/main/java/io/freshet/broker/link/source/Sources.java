@@ -4,10 +4,13 @@ package io.freshet.broker.link.source;
 import io.freshet.broker.link.state.Link;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Threads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
@@ -17,6 +20,7 @@ public final class Sources implements AutoCloseable {
     private final Function<Link, SourceSettings> decrypt;
     private final Map<String, Opened> opened = new ConcurrentHashMap<>();
     private final Map<String, Client> admins = new HashMap<>();
+    private final ExecutorService opener = Threads.pool("freshet-link-admin", 2, 10_000);
     private boolean isClosed;
 
     private record Opened(Link link, Map<String, Object> settings) {}
@@ -59,6 +63,11 @@ public final class Sources implements AutoCloseable {
         return client.admin;
     }
 
+    /** As {@link #admin}, without blocking. */
+    public CompletableFuture<Admin> adminAsync(Link link) {
+        return CompletableFuture.completedFuture(link).thenApplyAsync(this::admin, opener);
+    }
+
     /** Whether {@link #retain} may have something to release. Does not block. */
     public boolean isInUse() {
         return !opened.isEmpty();
@@ -84,6 +93,7 @@ public final class Sources implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
+        opener.shutdown();
         admins.values().forEach(client -> client.admin.close(Duration.ZERO));
         admins.clear();
     }

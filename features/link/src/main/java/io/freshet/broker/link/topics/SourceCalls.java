@@ -5,12 +5,9 @@ import io.freshet.broker.link.context.LinkContext;
 import io.freshet.broker.link.state.Link;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.runtime.Threads;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -18,22 +15,13 @@ import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 
 /** Provides the admin clients of sources without blocking. Thread-safe. */
-final class SourceCalls implements AutoCloseable {
+record SourceCalls(LinkContext context) {
     static final int TIMEOUT_MS = 5_000;
-
-    private final LinkContext context;
-
-    /** Only opening a client blocks. */
-    private final ExecutorService pool = Threads.pool("freshet-link-topics", 1, 10_000);
-
-    SourceCalls(LinkContext context) {
-        this.context = context;
-    }
 
     /** The shared client. Fails if another cluster responds at the link's address. */
     CompletableFuture<Admin> admin(Link link) {
-        return CompletableFuture.completedFuture(link)
-                .thenApplyAsync(context.sources()::admin, pool)
+        return context.sources()
+                .adminAsync(link)
                 .thenCompose(source -> source.describeCluster(new DescribeClusterOptions().timeoutMs(TIMEOUT_MS))
                         .clusterId()
                         .toCompletionStage()
@@ -55,10 +43,5 @@ final class SourceCalls implements AutoCloseable {
                         .topicNameValues());
         return topic -> asked.thenCompose(
                 results -> Objects.requireNonNull(results.get(topic)).toCompletionStage());
-    }
-
-    @Override
-    public void close() {
-        Threads.stop(pool, Duration.ZERO);
     }
 }

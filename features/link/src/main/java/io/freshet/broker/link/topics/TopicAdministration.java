@@ -15,12 +15,12 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Connects the rules for linked topics to the broker. */
 public final class TopicAdministration implements LinkPart {
-    private final SourceCalls calls;
+
     private final SourcePurges purges;
 
     public TopicAdministration(LinkContext context) {
         FeatureContext broker = context.broker();
-        calls = new SourceCalls(context);
+        SourceCalls calls = new SourceCalls(context);
         purges = new SourcePurges(context, calls);
         ClusterController direct = broker.topics().controllers().direct();
         ClusterController guarded =
@@ -44,6 +44,5 @@ public final class TopicAdministration implements LinkPart {
     @Override
     public void close() {
         purges.close();
-        calls.close();
     }
 }

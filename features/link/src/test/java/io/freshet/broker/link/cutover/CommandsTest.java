@@ -73,7 +73,10 @@ class CommandsTest {
 
         CutoverResult result = fake.commands.switchOver(new CutoverRequest("old", List.of(), 0, Set.of(), true));
 
-        assertThat(result.warnings()).hasSize(2).contains("Some are missing.");
+        assertThat(result.warnings())
+                .hasSize(3)
+                .contains("Some are missing.")
+                .anyMatch(warning -> warning.contains("The end of b-0 is unknown"));
         assertThat(fake.steps).containsOnly("copies", "swap", "writes", "losses", "limit groups");
         assertThat(fake.commands.returnToSource(ALL).message()).contains("no way back");
         assertThat(fake.phases()).containsOnly(Phase.SWITCHED);
