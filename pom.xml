@@ -53,6 +53,7 @@
     <kafka.tools.version>4.3.1</kafka.tools.version>
     <netty.version>4.1.137.Final</netty.version>
     <awssdk.version>2.56.0</awssdk.version>
+    <msk.iam.version>2.4.0</msk.iam.version>
     <micrometer.version>1.17.1</micrometer.version>
     <!-- The one that Micrometer brings. -->
     <prometheus.version>1.7.0</prometheus.version>
@@ -170,6 +171,11 @@
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
+      <!-- The AWS SDK, Jackson and SLF4J that it needs are already dependencies of the broker. -->
+      <dependency>
+        <groupId>software.amazon.msk</groupId><artifactId>aws-msk-iam-auth</artifactId><version>${msk.iam.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>${yammer.metrics.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-all</artifactId><version>${netty.version}</version></dependency>

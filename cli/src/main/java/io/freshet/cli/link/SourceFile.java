@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.link;
 
+import io.freshet.broker.link.source.OAuthLogin;
 import io.freshet.broker.link.source.SourceSettings;
 import io.freshet.cli.client.ClientErrors;
 import io.freshet.cli.client.ClientFile;
@@ -33,8 +34,15 @@ final class SourceFile {
             "ssl.keystore.password",
             "ssl.keystore.type");
 
-    private static final Map<String, String> LIBRDKAFKA_KEYS =
-            Map.of("sasl.mechanisms", SourceSettings.MECHANISM, "ssl.ca.location", "ssl.truststore.location");
+    private static final Map<String, String> LIBRDKAFKA_KEYS = Map.of(
+            "sasl.mechanisms",
+            SourceSettings.MECHANISM,
+            "ssl.ca.location",
+            "ssl.truststore.location",
+            "sasl.oauthbearer.client.id",
+            OAuthLogin.CLIENT_ID,
+            "sasl.oauthbearer.client.secret",
+            OAuthLogin.CLIENT_SECRET);
 
     private final ClientFile file;
     private final Map<String, String> inline = new TreeMap<>();
@@ -47,7 +55,7 @@ final class SourceFile {
             inline.put(SourceSettings.PROTOCOL, protocol);
         }
         if (protocol.startsWith("SASL")) {
-            readSasl();
+            inline.putAll(SourceSasl.read(file));
         }
         if (protocol.endsWith("SSL")) {
             readTls();
@@ -71,9 +79,10 @@ final class SourceFile {
             }
         });
         settings.replaceAll(
-                (key, value) -> key.matches(".*\\.(protocol|mechanism|type|location|algorithm|jaas\\.config)")
+                (key, value) -> key.matches(".*\\.(protocol|mechanism|type|location|algorithm|url|class|jaas\\.config)")
                         ? value.replaceFirst("(?s)^([\"'])(.*)\\1$", "$2")
                         : value);
+        SourceSasl.removeStandardClasses(settings);
         return settings;
     }
 
@@ -88,6 +97,7 @@ final class SourceFile {
         unused.removeIf(key -> key.equals(SourceSettings.PROTOCOL) || key.startsWith("config.providers"));
         if (inline.containsKey(SourceSettings.MECHANISM)) {
             unused.remove("sasl.jaas.config");
+            unused.remove(SourceSasl.LIBRDKAFKA_EXTENSIONS);
         }
         if (settings().usesTls()) {
             unused.removeAll(STORE_KEYS);
@@ -100,27 +110,6 @@ final class SourceFile {
 
     private String text(String key, String otherwise) {
         return file.settings().getOrDefault(key, otherwise).strip();
-    }
-
-    private void readSasl() {
-        String mechanism = text(SourceSettings.MECHANISM, "GSSAPI").toUpperCase(Locale.ROOT);
-        if (!SourceSettings.MECHANISMS.contains(mechanism)) {
-            throw file.invalid(
-                    "links do not support the SASL mechanism " + mechanism + "; set sasl.mechanism to one of "
-                            + new TreeSet<>(SourceSettings.MECHANISMS) + ", or use a TLS client certificate",
-                    null);
-        }
-        inline.put(SourceSettings.MECHANISM, mechanism);
-        Map<String, ?> options = file.loginModules().isEmpty()
-                ? Map.of()
-                : file.loginModules().get(0).getOptions();
-        for (String option : List.of("username", "password", "tokenauth")) {
-            if (options.get(option) instanceof String value) {
-                inline.put("sasl." + option, value);
-            } else if (file.settings().containsKey("sasl." + option)) {
-                inline.put("sasl." + option, text("sasl." + option, ""));
-            }
-        }
     }
 
     private void readTls() {

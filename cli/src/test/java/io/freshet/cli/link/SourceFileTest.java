@@ -69,9 +69,37 @@ class SourceFileTest {
     }
 
     @Test
+    void readsOAuthSettingsOfJavaAndLibrdkafka() throws IOException {
+        String common =
+                "security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\nsasl.oauthbearer.token.endpoint.url=https://localhost/token";
+        SourceFile java = read(
+                common,
+                "sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler",
+                "sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId='a' clientSecret='b' extension_identityPoolId='p';");
+        SourceFile librdkafka = read(
+                common,
+                "sasl.oauthbearer.client.id=a",
+                "sasl.oauthbearer.client.secret=b",
+                "sasl.oauthbearer.extensions=identityPoolId=p");
+        assertThat(librdkafka.settings().values())
+                .isEqualTo(java.settings().values())
+                .containsEntry("sasl.extension_identityPoolId", "p");
+    }
+
+    @Test
+    void readsIamOverOAuthAsIam() throws IOException {
+        SourceFile file = read(
+                "security.protocol=SASL_SSL",
+                "sasl.mechanism=OAUTHBEARER",
+                "sasl.login.callback.handler.class=software.amazon.msk.auth.iam.IAMOAuthBearerLoginCallbackHandler",
+                "sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;");
+        assertThat(file.settings().usesIam()).isTrue();
+    }
+
+    @Test
     void rejectsWhatALinkCannotUse() {
-        assertThatThrownBy(() -> read("security.protocol=SASL_SSL", "sasl.mechanism=OAUTHBEARER", JAAS))
-                .hasMessageContaining("SASL mechanism OAUTHBEARER");
+        assertThatThrownBy(() -> read("security.protocol=SASL_SSL", "sasl.mechanism=GSSAPI", JAAS))
+                .hasMessageContaining("SASL mechanism GSSAPI");
         assertThatThrownBy(() -> read("security.protocol=SASL_SSL", "sasl.mechanism=PLAIN"))
                 .hasMessageContaining("username and a password");
         assertThatThrownBy(() -> read("security.protocol=SSL", "ssl.engine.factory.class=java.lang.Object"))

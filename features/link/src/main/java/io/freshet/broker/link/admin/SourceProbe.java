@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.link.admin;
 
+import static io.freshet.broker.link.source.Sources.messages;
+
+import io.freshet.broker.link.source.AllowedTargets;
 import io.freshet.broker.link.source.SourceSettings;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -14,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.KafkaException;
@@ -51,7 +53,7 @@ final class SourceProbe {
 
     /** Connects, authenticates and returns the source's cluster ID. */
     static String clusterId(String link, String bootstrap, SourceSettings settings) {
-        settings.validate();
+        AllowedTargets.check(settings, bootstrap);
         requireKafka(bootstrap, settings.usesTls());
         Admin admin;
         try {
@@ -127,13 +129,5 @@ final class SourceProbe {
         } catch (IOException e) {
             return false;
         }
-    }
-
-    private static String messages(Throwable error) {
-        List<String> messages = new ArrayList<>();
-        for (Throwable next = error; next != null; next = next.getCause()) {
-            messages.add(next.getMessage() == null ? next.getClass().getSimpleName() : next.getMessage());
-        }
-        return messages.stream().distinct().collect(Collectors.joining(": "));
     }
 }

@@ -12,8 +12,8 @@ import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 /**
- * The TLS and SASL settings with which brokers connect to a source. All values are inline: none makes a broker load a class, or read a file
- * or a URL. The broker writes the JAAS configuration itself.
+ * The TLS and SASL settings with which brokers connect to a source. All values are inline: none makes a broker load a class, or read a file.
+ * The broker writes the JAAS configuration itself, and checks {@link AllowedTargets} before it connects.
  */
 public record SourceSettings(Map<String, String> values) {
     public static final SourceSettings NONE = new SourceSettings(Map.of());
@@ -24,7 +24,10 @@ public record SourceSettings(Map<String, String> values) {
     public static final String USERNAME = "sasl.username";
     public static final String PASSWORD = "sasl.password";
     public static final String IS_TOKEN = "sasl.tokenauth";
-    public static final Set<String> MECHANISMS = Set.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
+    public static final Set<String> MECHANISMS =
+            Set.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", OAuthLogin.MECHANISM, IamLogin.MECHANISM);
+    /** The key of a JAAS option is this prefix and its name. */
+    public static final String OPTION_PREFIX = "sasl.";
 
     /** They have the same meaning as in Kafka's clients. */
     public static final Set<String> TLS_KEYS = Set.of(
@@ -37,15 +40,16 @@ public record SourceSettings(Map<String, String> values) {
             "ssl.enabled.protocols",
             "ssl.cipher.suites");
 
-    private static final Set<String> OTHER_KEYS = Set.of(PROTOCOL, MECHANISM, USERNAME, PASSWORD, IS_TOKEN);
+    private static final Set<String> OTHER_KEYS = Set.of(PROTOCOL, MECHANISM);
 
     /** INVALID, without any value in the message, unless brokers may use these settings. */
     public void validate() {
         Set<String> unknown = new TreeSet<>(values.keySet());
         unknown.removeAll(TLS_KEYS);
         unknown.removeAll(OTHER_KEYS);
+        unknown.removeIf(login()::supports);
         if (!unknown.isEmpty()) {
-            throw invalid("links do not support " + unknown);
+            throw invalid("links do not support " + unknown + "; remove these settings");
         }
         if (values.values().stream().anyMatch(value -> value == null)) {
             throw invalid("a setting has no value");
@@ -61,12 +65,21 @@ public record SourceSettings(Map<String, String> values) {
         if (usesSasl() && !MECHANISMS.contains(values.getOrDefault(MECHANISM, ""))) {
             throw invalid(MECHANISM + " must be one of " + new TreeSet<>(MECHANISMS));
         }
-        if (usesSasl() && !(values.containsKey(USERNAME) && values.containsKey(PASSWORD))) {
-            throw invalid("sasl.jaas.config must have a username and a password");
+        if (usesSasl()) {
+            login().forClient(values);
         }
     }
 
-    private static FreshetException invalid(String reason) {
+    private SaslLogin login() {
+        return switch (String.valueOf(values.get(MECHANISM))) {
+            case OAuthLogin.MECHANISM -> new OAuthLogin();
+            case IamLogin.MECHANISM -> new IamLogin();
+            case "PLAIN" -> new PasswordLogin(PlainLoginModule.class);
+            default -> new PasswordLogin(ScramLoginModule.class);
+        };
+    }
+
+    static FreshetException invalid(String reason) {
         return new FreshetException(ErrorKind.INVALID, "Cannot use the settings of --source-config: " + reason);
     }
 
@@ -76,6 +89,20 @@ public record SourceSettings(Map<String, String> values) {
 
     private boolean usesSasl() {
         return protocol().startsWith("SASL");
+    }
+
+    public boolean usesIam() {
+        return usesSasl() && IamLogin.MECHANISM.equals(values.get(MECHANISM));
+    }
+
+    /** Whether the link has an identity at the source. */
+    public boolean authenticates() {
+        return usesSasl() || values.containsKey("ssl.keystore.key");
+    }
+
+    /** Only the source knows the principal for certain. It has no name if the settings suggest none. */
+    public String likelyPrincipal() {
+        return "User:" + values.getOrDefault(USERNAME, values.getOrDefault(OAuthLogin.CLIENT_ID, ""));
     }
 
     public boolean usesTls() {
@@ -97,25 +124,10 @@ public record SourceSettings(Map<String, String> values) {
             client.put("ssl.keystore.type", "PEM");
         }
         if (usesSasl()) {
-            String mechanism = values.getOrDefault(MECHANISM, "");
-            Class<?> module = mechanism.equals("PLAIN") ? PlainLoginModule.class : ScramLoginModule.class;
-            client.put(MECHANISM, mechanism);
-            client.put(
-                    "sasl.jaas.config",
-                    module.getName() + " required username=" + quoted(USERNAME) + " password=" + quoted(PASSWORD)
-                            + (Boolean.parseBoolean(values.get(IS_TOKEN)) ? " tokenauth=\"true\";" : ";"));
+            client.put(MECHANISM, values.getOrDefault(MECHANISM, ""));
+            client.putAll(login().forClient(values));
         }
         return Map.copyOf(client);
-    }
-
-    private String quoted(String key) {
-        return '"'
-                + values.getOrDefault(key, "")
-                        .replace("\\", "\\\\")
-                        .replace("\"", "\\\"")
-                        .replace("\n", "\\n")
-                        .replace("\r", "\\r")
-                + '"';
     }
 
     @Override
