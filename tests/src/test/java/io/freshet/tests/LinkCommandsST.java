@@ -120,6 +120,7 @@ class LinkCommandsST {
                     tlsListener,
                     "--source-config",
                     config(PASSWORD),
+                    "--allow-open-access",
                     "--max-bytes-per-second",
                     "50KiB");
             link(0, "add", "old", "--topics", orders + "|" + spare);
@@ -189,7 +190,7 @@ class LinkCommandsST {
             assertThatThrownBy(() -> change(
                             commands, "create", new LinkRequests.Connect("old", cluster.bootstrap(), null, null)))
                     .hasMessageContaining("this cluster's ID");
-            change(commands, "create", new LinkRequests.Connect("old", saslListener, settings, null));
+            change(commands, "create", new LinkRequests.Connect("old", saslListener, settings, null, null, true));
             assertThatThrownBy(() ->
                             change(commands, "update", new LinkRequests.Connect("old", source.bootstrap(), null, null)))
                     .hasMessageContaining("only valid for " + saslListener);

@@ -85,7 +85,8 @@ class SecuredSourceST {
             target = admin;
             link = new LinkCommandLine(freshet.bootstrap());
             prepareSource();
-            link.succeed("create", "--source", address, "--source-config", clientConfig(authority));
+            link.succeed(
+                    "create", "--source", address, "--source-config", clientConfig(authority), "--allow-open-access");
             link.succeed("add", "--topics", ORDERS + "|" + AUDIT);
             direct.send(new ProducerRecord<>(AUDIT, "first")).get();
             Batches.awaitEqual(source, target, AUDIT);

@@ -77,9 +77,21 @@ abstract class ChangeCommand implements Callable<Integer> {
         @Nullable
         Path registryFile;
 
+        @Option(
+                names = "--allow-open-access",
+                description =
+                        "Use the source's credentials although anyone may write to this cluster, for example because it has no authorizer."
+                                + " Its clients can then read, write and delete the source's records as the link's user.")
+        boolean allowsOpenAccess;
+
         LinkRequests.Connect request(@Nullable String source) {
             return new LinkRequests.Connect(
-                    link, source, file == null ? null : read(file), maxBytesPerSecond, readRegistry());
+                    link,
+                    source,
+                    file == null ? null : read(file),
+                    maxBytesPerSecond,
+                    readRegistry(),
+                    allowsOpenAccess);
         }
 
         private LinkRequests.@Nullable Registry readRegistry() {

@@ -323,7 +323,7 @@ class FollowingST {
     private static AclBinding acl(String topic, PatternType type, String principal) {
         return new AclBinding(
                 new ResourcePattern(ResourceType.TOPIC, topic, type),
-                new AccessControlEntry(principal, "*", AclOperation.READ, AclPermissionType.ALLOW));
+                new AccessControlEntry(principal, "*", AclOperation.ALTER, AclPermissionType.ALLOW));
     }
 
     private static Collection<AclBinding> acls() throws Exception {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.link.admin;
 
+import io.freshet.broker.link.access.OpenAccess;
 import io.freshet.broker.link.admin.LinkRequests.Changed;
 import io.freshet.broker.link.context.LinkContext;
 import io.freshet.broker.link.forward.ProducerIdRanges;
@@ -18,6 +19,7 @@ import io.freshet.common.runtime.Waiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,7 @@ final class LinkAdmin {
             throw invalid("The source at " + bootstrap + " has this cluster's ID, " + clusterId
                     + ". --source must be the cluster to copy from, and --bootstrap-server the Freshet cluster");
         }
+        requireChoice(settings, request.allowsOpenAccess() || isRehearsal(name));
         Link draft = withRegistry(
                 sealing.seal(new Link(name, bootstrap, clusterId, "", Link.Selection.NONE, rate, 0), settings),
                 request);
@@ -77,7 +80,8 @@ final class LinkAdmin {
                             draft.selection(),
                             rate,
                             idsEnd,
-                            draft.registry())));
+                            draft.registry(),
+                            request.allowsOpenAccess())));
         } finally {
             creating = "";
         }
@@ -99,6 +103,12 @@ final class LinkAdmin {
         }
         Links seen = latest(context);
         Link link = seen.require(request.link());
+        List<String> own = List.of(link.name());
+        if (isRehearsal(link.name()) && !more.equals(new Link.Selection(own, own, false, false))) {
+            throw invalid(
+                    "Link " + link
+                            + " belongs to a rehearsal and copies only its own topic and group; create a link with another name");
+        }
         Link.Selection next = Selections.plus(link.selection(), more);
         commit(context.store().change(seen).put(link.withSelection(next)));
         return changed(
@@ -112,9 +122,11 @@ final class LinkAdmin {
         if (request.bootstrap() == null
                 && settings == null
                 && request.maxBytesPerSecond() == null
-                && request.registry() == null) {
+                && request.registry() == null
+                && !request.allowsOpenAccess()) {
             throw invalid(
-                    "Specify at least one of --source, --source-config, --source-registry and --max-bytes-per-second");
+                    "Specify at least one of --source, --source-config, --source-registry, --max-bytes-per-second and "
+                            + OpenAccess.OPTION);
         }
         Links seen = latest(context);
         Link old = seen.require(request.link());
@@ -127,7 +139,8 @@ final class LinkAdmin {
                 old.selection(),
                 rate(request.maxBytesPerSecond(), old.maxBytesPerSecond()),
                 old.localProducerIdsEnd(),
-                old.registry());
+                old.registry(),
+                old.allowsOpenAccess() || request.allowsOpenAccess());
         if (settings == null && !bootstrap.equals(old.bootstrap())) {
             if (!old.sealedSettings().isEmpty()) {
                 throw invalid("The stored credentials of link " + old + " are only valid for " + old.bootstrap()
@@ -141,11 +154,26 @@ final class LinkAdmin {
                 throw invalid("The cluster at " + bootstrap + " has the ID " + clusterId + ", but link " + old
                         + " was created for " + old.sourceClusterId() + "; create another link for that cluster");
             }
+            // Credentials can always be rotated; status reports a missing choice.
+            requireChoice(settings, link.allowsOpenAccess() || context.sources().authenticates(old));
             link = sealing.seal(link, settings);
             keys.share(link);
         }
         commit(context.store().change(seen).put(withRegistry(link, request)));
         return changed(link, "Updated link " + link + ".");
+    }
+
+    private void requireChoice(SourceSettings settings, boolean isAllowed) {
+        Optional<String> warning = OpenAccess.of(context.broker()).warning();
+        if (settings.authenticates() && !isAllowed && warning.isPresent()) {
+            throw invalid(warning.get() + " Configure authentication and authorization in this cluster, or add "
+                    + OpenAccess.OPTION);
+        }
+    }
+
+    /** Such a link reaches only its temporary topic, so it exposes nothing. */
+    static boolean isRehearsal(String link) {
+        return link.startsWith(Link.REHEARSAL_PREFIX);
     }
 
     private Link withRegistry(Link link, LinkRequests.Connect request) {

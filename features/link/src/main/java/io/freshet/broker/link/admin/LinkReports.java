@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.link.admin;
 
+import io.freshet.broker.link.access.OpenAccess;
 import io.freshet.broker.link.context.LinkContext;
 import io.freshet.broker.link.copy.CopyStatus;
 import io.freshet.broker.link.copy.CopyStatuses;
@@ -106,6 +107,7 @@ record LinkReports(LinkContext context) {
         }
         List<String> problems = new ArrayList<>();
         List<String> notes = new ArrayList<>();
+        reportOpenAccess(link, problems, notes);
         copies.join().values().stream()
                 .sorted(Comparator.comparingInt(CopyStatus::partition))
                 .forEach(status -> with(summaries, status.topic(), summary -> {
@@ -143,6 +145,24 @@ record LinkReports(LinkContext context) {
                 problems,
                 notes,
                 schemas.orElse(null));
+    }
+
+    private void reportOpenAccess(Link link, List<String> problems, List<String> notes) {
+        if (LinkAdmin.isRehearsal(link.name()) || !context.sources().authenticates(link)) {
+            return;
+        }
+        OpenAccess access = OpenAccess.of(context.broker());
+        Optional<String> warning = access.warning();
+        if (warning.isEmpty()) {
+            access.interBrokerWarning()
+                    .ifPresent(text -> notes.add(text + " Make sure that only brokers can reach that listener."));
+        } else if (link.allowsOpenAccess()) {
+            notes.add(warning.get() + " This was accepted with " + OpenAccess.OPTION + ".");
+        } else {
+            problems.add(warning.get()
+                    + " Configure authentication and authorization in this cluster, or run freshet link update " + link
+                    + " " + OpenAccess.OPTION);
+        }
     }
 
     private static void with(Map<String, TopicSummary> summaries, String topic, Consumer<TopicSummary> action) {

@@ -25,13 +25,14 @@ public final class LinkRequests {
             @Nullable String bootstrap,
             @Nullable SourceSettings settings,
             @Nullable Long maxBytesPerSecond,
-            @Nullable Registry registry) {
+            @Nullable Registry registry,
+            boolean allowsOpenAccess) {
         public Connect(
                 String link,
                 @Nullable String bootstrap,
                 @Nullable SourceSettings settings,
                 @Nullable Long maxBytesPerSecond) {
-            this(link, bootstrap, settings, maxBytesPerSecond, null);
+            this(link, bootstrap, settings, maxBytesPerSecond, null, false);
         }
     }
 

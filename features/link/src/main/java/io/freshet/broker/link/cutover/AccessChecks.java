@@ -1,44 +1,126 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.link.cutover;
 
+import io.freshet.broker.config.AuthorizerSettings;
+import io.freshet.broker.link.access.AclCommands;
+import io.freshet.broker.link.access.Acls;
+import io.freshet.broker.link.access.Listeners;
 import io.freshet.broker.link.context.LinkContext;
+import io.freshet.broker.link.follow.AclComparison;
+import io.freshet.broker.link.follow.FollowStatus.Subject;
+import io.freshet.broker.link.follow.FollowStatuses;
 import io.freshet.broker.link.state.Link;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePatternFilter;
-import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.utils.internals.SecurityUtils;
 
-/** The findings of the gate {@code access}. It blocks. */
+/** The findings of the gate {@code access}: who may use the source, but would be locked out of this cluster. It blocks. */
 record AccessChecks(LinkContext context, Link link, SourceReader source) {
+    private static final String USER = "User:";
+
     List<String> findings(List<String> topics) {
-        return access(source.acls(), topics, this::hasPassword);
+        // First, so that the comparison includes the ACLs of this round.
+        List<String> found = new ArrayList<>(followerProblems());
+        await(
+                "reading this cluster's ACLs",
+                context.broker().metadata().controller().barrier());
+        Optional<AuthorizerSettings> authorizer = context.broker().config().authorizer();
+        if (context.sources().settings(link).usesIam()) {
+            found.add(
+                    "The source authorizes clients with IAM policies, which cannot be compared. Give those clients credentials"
+                            + " and ACLs here, then add --accept access.");
+        }
+
+        AclComparison comparison = new AclComparison(
+                topics,
+                link.selection().groups(),
+                groups(),
+                source.acls(),
+                Acls.in(context.broker().metadata().image()),
+                AclComparison.copiedBy(link, context.store().current()));
+        Listeners listeners = new Listeners(context.broker().config());
+        boolean staysAnonymous =
+                !context.sources().authenticates(link) && !listeners.anonymous().isEmpty();
+        authorizer.ifPresent(settings -> found.addAll(permissions(comparison, settings, staysAnonymous)));
+        if (comparison.principals().isEmpty() && listeners.anonymous().isEmpty()) {
+            found.add("This cluster requires authentication, and the source has no ACLs that list its users."
+                    + " Make sure that all clients have credentials here, then add --accept access.");
+        }
+        comparison.principals().stream()
+                .filter(principal -> !canAuthenticate(principal, listeners))
+                .forEach(
+                        principal -> found.add(
+                                principal + " has permissions from the source, but no SCRAM or PLAIN credentials here."
+                                        + " Create them or run freshet link users. Add --accept access if it authenticates in another way or does not move."));
+        return found;
     }
 
-    /** Only SCRAM credentials are stored in the cluster, so other users cannot be verified. */
-    static List<String> access(Collection<AclBinding> acls, List<String> topics, Predicate<String> hasPassword) {
-        List<ResourcePatternFilter> filters = topics.stream()
-                .map(topic -> new ResourcePatternFilter(ResourceType.TOPIC, topic, PatternType.MATCH))
-                .toList();
-        return acls.stream()
-                .filter(acl -> acl.entry().permissionType() == AclPermissionType.ALLOW)
-                .filter(acl -> filters.stream().anyMatch(filter -> filter.matches(acl.pattern())))
-                .map(acl -> acl.entry().principal())
-                .distinct()
-                .filter(principal -> !principal.equals("User:*") && !principal.equals("User:ANONYMOUS"))
-                .filter(principal ->
-                        !(principal.startsWith("User:") && hasPassword.test(principal.substring("User:".length()))))
-                .sorted()
-                .map(principal -> principal + " has access to the topics in the source, but no SCRAM credentials here."
-                        + " Create them, or add --accept access if it authenticates in another way.")
+    private List<String> followerProblems() {
+        if (!link.selection().acls() && !link.selection().quotas()) {
+            return List.of();
+        }
+        return await("copying ACLs and quotas", new FollowStatuses(context).refresh(link.name())).problems().stream()
+                .filter(problem -> problem.subject() == Subject.ACL || problem.subject() == Subject.QUOTA)
+                .map(problem -> Sentences.of(problem.message())
+                        + (problem.subject() == Subject.ACL
+                                ? " Copying needs an authorizer in both clusters, and Describe on the source cluster."
+                                        + " To manage ACLs yourself, run freshet link remove " + link + " --acls."
+                                : " Copying needs DescribeConfigs on the source cluster."
+                                        + " To manage quotas yourself, run freshet link remove " + link + " --quotas."))
                 .toList();
     }
 
-    private boolean hasPassword(String user) {
-        return context.broker().metadata().image().scram().mechanisms().values().stream()
-                .anyMatch(users -> users.containsKey(user));
+    private List<String> groups() {
+        return link.selection().groups().isEmpty()
+                ? List.of()
+                : source
+                        .get(
+                                "listing the source's groups",
+                                context.sources().admin(link).listGroups().all())
+                        .stream()
+                        .map(GroupListing::groupId)
+                        .toList();
+    }
+
+    private List<String> permissions(AclComparison comparison, AuthorizerSettings authorizer, boolean staysAnonymous) {
+        List<String> found = new ArrayList<>();
+        List<AclBinding> missing = comparison.missing(authorizer);
+        if (!missing.isEmpty() && !link.selection().acls()) {
+            found.add("The link does not copy ACLs. To copy those of topics and groups, run freshet link add " + link
+                    + " --acls.");
+        }
+        AclCommands.of("--add", missing)
+                .forEach(command -> found.add("A permission of the source is missing here. Run: " + command));
+        AclCommands.of("--remove", comparison.blocking(authorizer))
+                .forEach(command -> found.add("A DENY here rejects what the source allows. Run: " + command));
+        List<String> unknown = comparison.unknown(authorizer, staysAnonymous ? Acls.ANONYMOUS : Acls.EVERYONE).stream()
+                .map(resource -> SecurityUtils.resourceTypeName(resource.resourceType()) + ":" + resource.name())
+                .toList();
+        if (!unknown.isEmpty()) {
+            found.add(
+                    "No ACL of the source shows who uses " + Sentences.list(unknown)
+                            + ", and this cluster restricts access. Grant their clients access with kafka-acls.sh, then add --accept access.");
+        }
+        return found;
+    }
+
+    /** Certificates and tokens are issued elsewhere, so their users cannot be verified. */
+    private boolean canAuthenticate(String principal, Listeners listeners) {
+        if (principal.equals(Acls.ANONYMOUS)) {
+            return !listeners.anonymous().isEmpty();
+        }
+        String user = principal.startsWith(USER) ? principal.substring(USER.length()) : "";
+        return principal.equals(Acls.EVERYONE)
+                || listeners.hasPlainUser(user)
+                || context.broker().metadata().image().scram().mechanisms().values().stream()
+                        .anyMatch(users -> users.containsKey(user));
+    }
+
+    private <T> T await(String what, CompletableFuture<T> future) {
+        return new Deadline(context.broker().services().clock(), 2 * ClusterReader.TIMEOUT_MS).await(what, future);
     }
 }

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.link.follow;
 
+import io.freshet.broker.link.access.Acls;
+import io.freshet.broker.link.access.OpenAccess;
 import io.freshet.broker.link.context.LinkContext;
 import io.freshet.broker.link.follow.FollowStatus.Subject;
 import io.freshet.broker.link.state.Link;
+import io.freshet.broker.link.state.LinkedTopic;
 import io.freshet.broker.link.state.Links;
+import io.freshet.broker.link.state.Phase;
 import io.freshet.broker.peers.Question;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -21,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeAclsOptions;
@@ -35,7 +40,6 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +51,7 @@ final class AccessRound {
     private static final Logger LOG = LoggerFactory.getLogger(AccessRound.class);
     private static final int MAX_ITEMS = 10_000;
     private static final int FINGERPRINT_BYTES = 12;
-    private static final String ACLS = "acls";
+    static final String ACLS = "acls";
     private static final String QUOTAS = "quotas";
 
     private final LinkContext context;
@@ -77,18 +81,37 @@ final class AccessRound {
 
     private void followAcls(Admin source) {
         Links seen = context.store().current();
-        Set<AclBinding> wanted = copied.isEmpty() ? Set.of() : narrowed(acls(source));
-        Set<AclBinding> present = latestImage().acls().acls().values().stream()
-                .map(StandardAcl::toBinding)
+        // Differences are reported until a topic is finished, although nothing is applied after its switch.
+        Set<String> topics = seen.topicsOf(link.name()).stream()
+                .filter(topic -> topic.phase() != Phase.FINISHED)
+                .map(LinkedTopic::name)
                 .collect(Collectors.toSet());
+        Set<AclBinding> atSource = topics.isEmpty() ? Set.of() : acls(source);
+        AclScope scope = new AclScope(topics, link.selection().groups(), atSource);
+        Set<AclBinding> wanted = narrowed(scope, atSource);
+        Set<AclBinding> fences = AclPlan.fences(atSource).stream()
+                .flatMap(acl -> scope.narrow(acl).stream())
+                .collect(Collectors.toSet());
+        Set<AclBinding> present = Acls.in(latestImage());
         Set<String> made = seen.made(link.name(), ACLS);
         List<AclBinding> own =
                 present.stream().filter(acl -> made.contains(fingerprint(acl))).toList();
-        List<AclBinding> missing =
-                wanted.stream().filter(acl -> !present.contains(acl)).toList();
-        List<AclBinding> revoked = own.stream()
-                .filter(acl -> !wanted.contains(acl) && isFollowed(acl.pattern(), seen))
-                .toList();
+        AclScope selected = new AclScope(topics, link.selection().groups(), own);
+        AclPlan plan = AclPlan.of(
+                wanted,
+                fences,
+                present,
+                own,
+                acl -> !topics.isEmpty() && selected.narrow(acl).contains(acl));
+        Predicate<AclBinding> isFollowed = acl -> isFollowed(acl.pattern(), seen);
+        List<AclBinding> missing = withoutOpenAccess(AclPlan.only(plan.change().missing(), isFollowed));
+        List<AclBinding> revoked = AclPlan.only(plan.change().revoked(), isFollowed);
+        AclNotes notes = new AclNotes(findings);
+        notes.differences(plan);
+        if (missing.isEmpty()) {
+            notes.earlyFences(
+                    copied, present, own, context.sources().settings(link).likelyPrincipal());
+        }
         Set<String> next = new HashSet<>();
         own.forEach(acl -> next.add(fingerprint(acl)));
         missing.forEach(acl -> next.add(fingerprint(acl)));
@@ -96,6 +119,24 @@ final class AccessRound {
             Admin local = clusters.local();
             new AclChange(missing, revoked).apply(acls -> create(local, acls), acls -> delete(local, acls));
         }
+    }
+
+    /** At a source that requires authentication, {@code User:*} does not include anonymous clients. Here it may. */
+    private List<AclBinding> withoutOpenAccess(List<AclBinding> missing) {
+        OpenAccess access = OpenAccess.of(context.broker());
+        if (link.allowsOpenAccess()
+                || !context.sources().authenticates(link)
+                || missing.stream().noneMatch(access::isOpenedBy)
+                || access.warning().isPresent()) {
+            return missing;
+        }
+        findings.problem(
+                Subject.ACL,
+                "",
+                "ACLs that would let anonymous clients write to the source are not copied."
+                        + " Require authentication on this cluster's listeners, or run freshet link update " + link
+                        + " " + OpenAccess.OPTION);
+        return AclPlan.only(missing, acl -> !access.isOpenedBy(acl));
     }
 
     /** The ACLs of a switched topic stay. Those of a topic that has left the link must not apply to a later one of its name. */
@@ -111,8 +152,7 @@ final class AccessRound {
         return context.broker().metadata().image();
     }
 
-    private Set<AclBinding> narrowed(Set<AclBinding> atSource) {
-        AclScope scope = new AclScope(copied, link.selection().groups(), atSource);
+    private Set<AclBinding> narrowed(AclScope scope, Set<AclBinding> atSource) {
         Set<AclBinding> wanted = new HashSet<>();
         int changed = 0;
         for (AclBinding acl : atSource) {
@@ -260,7 +300,7 @@ final class AccessRound {
                                 .commit()));
     }
 
-    private static String fingerprint(AclBinding acl) {
+    static String fingerprint(AclBinding acl) {
         ResourcePattern pattern = acl.pattern();
         AccessControlEntry entry = acl.entry();
         return digest(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.link.follow;
 
+import static io.freshet.broker.link.access.Acls.prefixOf;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -11,14 +13,12 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the source's ACLs to what a link covers. Whoever controls the source must not gain permissions on anything else in
  * this cluster, so a prefixed or wildcard ACL is narrowed to the linked topics and the selected groups.
  */
 final class AclScope {
-    private static final String WILDCARD = ResourcePattern.WILDCARD_RESOURCE;
 
     private final TreeSet<String> topics;
     private final TreeSet<String> groups = new TreeSet<>();
@@ -41,6 +41,11 @@ final class AclScope {
                 .filter(Clusters.matcher(groupPatterns))
                 .forEach(groups::add);
         groups.removeIf(this::hasSelectedPrefix);
+    }
+
+    /** Includes selected groups that neither a pattern nor an ACL names. */
+    void addGroups(Collection<String> names) {
+        names.stream().filter(name -> !hasSelectedPrefix(name)).forEach(groups::add);
     }
 
     /** The ACLs that have the same effect as {@code acl} within the scope, and none outside it. */
@@ -75,13 +80,5 @@ final class AclScope {
                 .takeWhile(name -> prefix == null ? name.equals(pattern.name()) : name.startsWith(prefix))
                 .map(name -> new ResourcePattern(pattern.resourceType(), name, PatternType.LITERAL))
                 .toList();
-    }
-
-    /** Empty for the wildcard; null if the pattern names one resource. */
-    private static @Nullable String prefixOf(ResourcePattern pattern) {
-        if (pattern.patternType() == PatternType.PREFIXED) {
-            return pattern.name();
-        }
-        return pattern.name().equals(WILDCARD) ? "" : null;
     }
 }

@@ -11,6 +11,7 @@ import java.util.Objects;
  * @param maxBytesPerSecond of copying, for the whole cluster; 0 means no limit
  * @param registry the schema registry of the source
  * @param localProducerIdsEnd this cluster assigned the producer IDs below it before the link existed, so the source may use them too
+ * @param allowsOpenAccess whether the operator has accepted that anyone may use the source through this cluster; older entries lack it
  */
 public record Link(
         String name,
@@ -20,7 +21,8 @@ public record Link(
         Selection selection,
         long maxBytesPerSecond,
         long localProducerIdsEnd,
-        Registry registry) {
+        Registry registry,
+        boolean allowsOpenAccess) {
     /** A topic whose name begins with this is copied only by the link of the same name, whatever other links select. */
     public static final String REHEARSAL_PREFIX = "freshet-rehearsal-";
 
@@ -46,7 +48,8 @@ public record Link(
                 selection,
                 maxBytesPerSecond,
                 localProducerIdsEnd,
-                Registry.NONE);
+                Registry.NONE,
+                false);
     }
 
     /**
@@ -98,12 +101,21 @@ public record Link(
                 next,
                 maxBytesPerSecond,
                 localProducerIdsEnd,
-                registry);
+                registry,
+                allowsOpenAccess);
     }
 
     public Link withSealedSettings(String next) {
         return new Link(
-                name, bootstrap, sourceClusterId, next, selection, maxBytesPerSecond, localProducerIdsEnd, registry);
+                name,
+                bootstrap,
+                sourceClusterId,
+                next,
+                selection,
+                maxBytesPerSecond,
+                localProducerIdsEnd,
+                registry,
+                allowsOpenAccess);
     }
 
     public Link withRegistry(Registry next) {
@@ -115,7 +127,8 @@ public record Link(
                 selection,
                 maxBytesPerSecond,
                 localProducerIdsEnd,
-                next);
+                next,
+                allowsOpenAccess);
     }
 
     /** Without the settings. */

@@ -9,13 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 
 class FindingsTest {
@@ -69,21 +62,5 @@ class FindingsTest {
     void lossesListTheAgeAndTheAcknowledgedWrites() {
         assertThat(String.join("\n", reports(0, -1, 0).losses()))
                 .containsSubsequence("2.5 s old", "Offsets 10 to 11 of a-0", "acknowledged", "Offsets 10 to 14");
-    }
-
-    @Test
-    void usersWithAccessToTheTopicsNeedCredentials() {
-        List<AclBinding> acls =
-                List.of(allow("known", "ord"), allow("unknown", "ord"), allow("*", "ord"), allow("other", "pay"));
-        assertThat(AccessChecks.access(acls, List.of("orders"), "known"::equals))
-                .singleElement()
-                .asString()
-                .startsWith("User:unknown ");
-    }
-
-    private static AclBinding allow(String user, String prefix) {
-        return new AclBinding(
-                new ResourcePattern(ResourceType.TOPIC, prefix, PatternType.PREFIXED),
-                new AccessControlEntry("User:" + user, "*", AclOperation.READ, AclPermissionType.ALLOW));
     }
 }
