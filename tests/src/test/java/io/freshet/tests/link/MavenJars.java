@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.freshet.tests.Command;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The jars of a program that a test runs in its own process. */
+final class MavenJars {
+    private MavenJars() {}
+
+    /** Resolves the artifacts, each {@code GROUP:ARTIFACT:VERSION}, unless an earlier run has, and returns their directory. */
+    static Path resolve(String name, String... artifacts) throws IOException, InterruptedException {
+        Path project = Files.createDirectories(Path.of("target", name).toAbsolutePath());
+        Path jars = project.resolve("lib");
+        if (!Files.isDirectory(jars)) {
+            String dependencies = Stream.of(artifacts)
+                    .map(
+                            artifact -> artifact.replaceFirst(
+                                    "(.*):(.*):(.*)",
+                                    "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version></dependency>"))
+                    .collect(Collectors.joining());
+            Path pom = Files.writeString(project.resolve("pom.xml"), """
+                    <project>
+                      <modelVersion>4.0.0</modelVersion>
+                      <groupId>io.freshet</groupId><artifactId>jars</artifactId><version>0</version>
+                      <dependencies>%s</dependencies>
+                    </project>
+                    """.formatted(dependencies));
+            String goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
+            Command maven = Command.exec(
+                    600,
+                    Map.of("MAVEN_OPTS", "-XX:TieredStopAtLevel=1"),
+                    List.of("mvn", "-B", "-q", "-f", pom.toString(), goal));
+            assertThat(maven.code()).as("%s", maven).isZero();
+            Files.move(project.resolve("target/dependency"), jars);
+        }
+        return jars;
+    }
+}
