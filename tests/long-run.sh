@@ -4,6 +4,7 @@
 #
 #   system      the system tests that are marked @LongRun
 #   sources     migrations from the Kafka releases in RELEASES (3.9.1); the part system covers 2.1.1
+#   migrations  SEEDS (200) migrations with steps in random order, from seed FIRST_SEED (1); a tenth of them have three brokers on both sides
 #   ecosystem   Connect, Debezium, Flink, MirrorMaker, Spark and Spring against three brokers
 #   registry    other projects' schema registry clients and their tests against three brokers
 #   kafka       all of Kafka's tests that apply to Freshet
@@ -14,7 +15,7 @@
 #   fuzz        malformed requests with a random seed, and every amplified request against a small heap
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
-all=(system sources ecosystem registry kafka seeds kills faults express fuzz)
+all=(system sources migrations ecosystem registry kafka seeds kills faults express fuzz)
 minutes=${MINUTES:-30}
 kills=${KILLS:-100}
 
@@ -30,6 +31,17 @@ run_sources() {
     mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
       -Dit.test=OldSourceST -Dfreshet.link.kafka="$release" || return
   done
+}
+migrate() {
+  mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
+    -Dit.test=RandomMigrationST -Dfreshet.link.brokers="$1" -Dfreshet.link.seed="$2" -Dfreshet.link.seeds="$3" -Dtest.forks=1
+}
+run_migrations() {
+  local first=${FIRST_SEED:-1} seeds=${SEEDS:-200} status=0
+  local single=$((seeds - seeds / 10))
+  migrate 1 "$first" "$single" || status=1
+  migrate 3 $((first + single)) $((seeds - single)) || status=1
+  return "$status"
 }
 run_ecosystem() { tests/ecosystem/run.sh; }
 run_registry() { tests/registry/run.sh; }

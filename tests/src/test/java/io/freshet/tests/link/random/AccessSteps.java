@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.link.random;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Changes the ACLs of topics at the source. Only the link grants permissions on topics in Freshet. */
+final class AccessSteps {
+    private final Scenario scenario;
+    private final Set<Topic> fenced = new HashSet<>();
+    private final Set<Topic> openToGuest = new HashSet<>();
+
+    AccessSteps(Scenario scenario) {
+        this.scenario = scenario;
+    }
+
+    void grantAll() throws Exception {
+        for (Topic topic : scenario.topics) {
+            scenario.source.permit(Side.APP, AclOperation.READ, resource(topic.name), true);
+            scenario.source.permit(Side.APP, AclOperation.WRITE, resource(topic.name), true);
+        }
+        scenario.source.permit(
+                Side.APP,
+                AclOperation.ALL,
+                new ResourcePattern(ResourceType.TOPIC, scenario.job.name, PatternType.PREFIXED),
+                true);
+        scenario.clusters.awaitMetadata();
+    }
+
+    boolean canFence(Topic topic) {
+        return topic.producerSide().equals(scenario.freshet) && !fenced.contains(topic);
+    }
+
+    /** The moved producer must keep working. */
+    void fence(Topic topic) throws Exception {
+        scenario.source.permit(Side.APP, AclOperation.WRITE, resource(topic.name), false);
+        fenced.add(topic);
+    }
+
+    void unfence(Topic topic) throws Exception {
+        if (fenced.remove(topic)) {
+            scenario.source.permit(Side.APP, AclOperation.WRITE, resource(topic.name), true);
+            scenario.clusters.awaitMetadata();
+        }
+    }
+
+    /** A revocation at the source alone is a fence, so the operator revokes in both clusters. */
+    void toggleGuest(Topic topic) throws Exception {
+        boolean isAllowed = !openToGuest.remove(topic) && openToGuest.add(topic);
+        boolean revokesCopy = !isAllowed && scenario.operator.serves(scenario.freshet, topic.name);
+        if (revokesCopy) {
+            Side.eventually(
+                    "the guest's ACL is copied",
+                    () -> assertThat(scenario.freshet.shows(Side.GUEST, List.of(topic.name)))
+                            .isTrue());
+        }
+        scenario.source.permit(Side.GUEST, AclOperation.READ, resource(topic.name), isAllowed);
+        scenario.clusters.awaitMetadata();
+        if (revokesCopy) {
+            scenario.freshet.permit(Side.GUEST, AclOperation.READ, resource(topic.name), false);
+        }
+    }
+
+    /** After a switch, the guest is neither locked out nor let in. */
+    void assertGuest(Topic topic) throws Exception {
+        assertThat(scenario.freshet.shows(Side.GUEST, List.of(topic.name)))
+                .as("the guest has access to %s", topic)
+                .isEqualTo(openToGuest.contains(topic));
+    }
+
+    /** The deletion of a link leaves its ACLs to the operator. */
+    void deleteAcls(Side side, List<String> topics) throws Exception {
+        side.admin()
+                .deleteAcls(topics.stream()
+                        .map(topic -> new AclBindingFilter(resource(topic).toFilter(), AccessControlEntryFilter.ANY))
+                        .toList())
+                .all()
+                .get();
+    }
+
+    private static ResourcePattern resource(String topic) {
+        return new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL);
+    }
+}
