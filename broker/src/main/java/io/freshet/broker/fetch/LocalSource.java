@@ -92,11 +92,7 @@ public final class LocalSource implements FetchSource {
     /** Consumers compute their lag from a fetch response, and must not take the end of an incomplete copy for the end of the log. */
     private long orSourceEnd(long offset) {
         SourceEnd source = log.sourceEnd();
-        if (source == null) {
-            return offset;
-        }
-        long endOffset = source.offset();
-        return endOffset < 0 || endOffset > log.highWatermark() ? endOffset : offset;
+        return source != null && source.mayExceed(log.highWatermark()) ? source.offset() : offset;
     }
 
     @Override

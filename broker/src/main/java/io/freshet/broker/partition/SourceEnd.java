@@ -30,6 +30,10 @@ public final class SourceEnd {
         return offset;
     }
 
+    public synchronized boolean mayExceed(long endOffset) {
+        return offset < 0 || offset > endOffset;
+    }
+
     /** The source has just reported this high watermark, or acknowledged the records below it. */
     public synchronized void reported(long endOffset) {
         if (endOffset < offset) {

@@ -81,6 +81,7 @@ class MovedConsumersST {
                 assertThat(consumer.endOffsets(List.of(partition))).containsValue(21L);
                 assertThat(consumer.position(partition)).isEqualTo(15);
                 assertThat(consumer.poll(Duration.ofSeconds(2))).isEmpty();
+                assertThat(consumer.currentLag(partition)).hasValue(6);
             }
         }
         try (var consumer = link.consumer(cluster.bootstrap())) {

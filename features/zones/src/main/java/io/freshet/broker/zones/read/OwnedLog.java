@@ -25,6 +25,11 @@ public interface OwnedLog {
         return offset > logEndOffset();
     }
 
+    /** Whether the log is a copy that may lack records of its source. */
+    default boolean isIncomplete() {
+        return false;
+    }
+
     long rewriteCount();
 
     boolean isFailed();

@@ -4,6 +4,7 @@ package io.freshet.broker.zones.read;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionQueries.EpochEnd;
+import io.freshet.broker.partition.SourceEnd;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.freshet.storage.StoredRange;
 import io.freshet.storage.StreamLog.StreamRead;
@@ -32,6 +33,12 @@ public class OwnedPartition implements OwnedLog {
     @Override
     public boolean isBeyondEnd(long offset) {
         return partition.isBeyondEnd(offset);
+    }
+
+    @Override
+    public boolean isIncomplete() {
+        SourceEnd source = partition.sourceEnd();
+        return source != null && source.mayExceed(partition.highWatermark());
     }
 
     @Override

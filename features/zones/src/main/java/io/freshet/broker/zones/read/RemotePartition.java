@@ -32,6 +32,7 @@ final class RemotePartition {
     private long watchedRewriteCount;
 
     private boolean isNotifying;
+    private volatile boolean isIncomplete;
     private volatile long logStartOffset = -1;
     private volatile long highWatermark = -1;
     private volatile long lastStableOffset = -1;
@@ -62,6 +63,11 @@ final class RemotePartition {
 
     long lastStableOffset() {
         return lastStableOffset;
+    }
+
+    /** As {@link OwnedLog#isIncomplete}. */
+    boolean isIncomplete() {
+        return isIncomplete;
     }
 
     /** Why the subscription has ended, if it has. */
@@ -123,8 +129,10 @@ final class RemotePartition {
             }
         }
         advanceLogStart(Math.max(0, update.logStartOffset()));
+        isIncomplete |= update.isIncomplete();
         highWatermark = end;
         lastStableOffset = stableEnd;
+        isIncomplete = update.isIncomplete();
         notifyListeners();
     }
 

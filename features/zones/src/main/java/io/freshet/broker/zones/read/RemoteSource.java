@@ -65,12 +65,12 @@ final class RemoteSource implements FetchSource {
 
     @Override
     public long highWatermark() {
-        return partition.highWatermark();
+        return partition.isIncomplete() ? -1 : partition.highWatermark();
     }
 
     @Override
     public long lastStableOffset() {
-        return partition.lastStableOffset();
+        return partition.isIncomplete() ? -1 : partition.lastStableOffset();
     }
 
     @Override
@@ -79,12 +79,12 @@ final class RemoteSource implements FetchSource {
     }
 
     private long limit() {
-        return isReadCommitted ? lastStableOffset() : highWatermark();
+        return isReadCommitted ? partition.lastStableOffset() : partition.highWatermark();
     }
 
     /** The reader's view may be stale, so only the owner decides that an offset is out of range or has diverged. */
     private boolean needsCheck(long offset) {
-        isChecked |= offset <= highWatermark() && partition.isWithinEpoch(offset, lastFetchedEpoch);
+        isChecked |= offset <= partition.highWatermark() && partition.isWithinEpoch(offset, lastFetchedEpoch);
         return !isChecked || offset < logStartOffset();
     }
 

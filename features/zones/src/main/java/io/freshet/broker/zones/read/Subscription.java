@@ -27,6 +27,7 @@ final class Subscription {
     private @Nullable Runnable unwatch;
     private @Nullable Lookup lookup;
     private boolean isAnnounced;
+    private boolean isIncomplete;
     private long logStartOffset;
     private long highWatermark;
     private long lastStableOffset;
@@ -93,7 +94,8 @@ final class Subscription {
     }
 
     void check() {
-        if (log.logStartOffset() != logStartOffset
+        if (log.isIncomplete() != isIncomplete
+                || log.logStartOffset() != logStartOffset
                 || log.rewriteCount() != rewriteCount
                 || log.lastStableOffset() > lastStableOffset) {
             markChanged();
@@ -123,7 +125,11 @@ final class Subscription {
         long previousStable = lastStableOffset;
         List<AbortedTransaction> aborted = advanceStable(now);
         long start = log.logStartOffset();
+        boolean wasIncomplete = isIncomplete;
+        // A copy that was completed after the snapshot has another update due.
+        isIncomplete = log.isIncomplete() || (wasIncomplete && log.highWatermark() > now.highWatermark);
         boolean isNews = !isAnnounced
+                || isIncomplete != wasIncomplete
                 || now.highWatermark > highWatermark
                 || lastStableOffset > previousStable
                 || start != logStartOffset
@@ -136,7 +142,8 @@ final class Subscription {
                 extents,
                 now.highWatermark - highWatermark - Extent.offsetCount(extents),
                 now.highWatermark - lastStableOffset,
-                aborted);
+                aborted,
+                isIncomplete);
         isAnnounced = true;
         logStartOffset = start;
         highWatermark = now.highWatermark;

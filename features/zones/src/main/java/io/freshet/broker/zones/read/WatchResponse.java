@@ -19,6 +19,9 @@ record WatchResponse(SessionId session, List<Update> updates, List<Integer> clos
     private static final int HAS_ABORTED = 32;
     private static final int ABORTED_UNKNOWN = 64;
 
+    /** It has no payload, so release 0.3.0 ignores it. */
+    private static final int IS_INCOMPLETE = 128;
+
     /**
      * The changes to one partition, whose offsets are 0 before the first update.
      *
@@ -35,7 +38,8 @@ record WatchResponse(SessionId session, List<Update> updates, List<Integer> clos
             List<Extent> extents,
             long skippedOffsets,
             long unstableOffsets,
-            @Nullable List<AbortedTransaction> aborted) {}
+            @Nullable List<AbortedTransaction> aborted,
+            boolean isIncomplete) {}
 
     ByteBuffer encode() {
         Wire.Out out = session.write(new Wire.Out());
@@ -51,6 +55,7 @@ record WatchResponse(SessionId session, List<Update> updates, List<Integer> clos
                 | (update.rewriteCount() == UNCHANGED ? 0 : HAS_REWRITES)
                 | (update.skippedOffsets() == 0 ? 0 : HAS_SKIPPED)
                 | (update.unstableOffsets() == 0 ? 0 : HAS_UNSTABLE)
+                | (update.isIncomplete() ? IS_INCOMPLETE : 0)
                 | (aborted == null ? ABORTED_UNKNOWN : aborted.isEmpty() ? 0 : HAS_ABORTED);
         out.number(update.handle()).number(flags);
         write(out, flags & HAS_STREAM, update.streamId());
@@ -86,6 +91,7 @@ record WatchResponse(SessionId session, List<Update> updates, List<Integer> clos
                 in.extents(),
                 (flags & HAS_SKIPPED) == 0 ? 0 : in.number(),
                 (flags & HAS_UNSTABLE) == 0 ? 0 : in.number(),
-                (flags & ABORTED_UNKNOWN) != 0 ? null : (flags & HAS_ABORTED) == 0 ? List.of() : in.aborted(0));
+                (flags & ABORTED_UNKNOWN) != 0 ? null : (flags & HAS_ABORTED) == 0 ? List.of() : in.aborted(0),
+                (flags & IS_INCOMPLETE) != 0);
     }
 }
