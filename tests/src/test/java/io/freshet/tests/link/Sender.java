@@ -8,6 +8,7 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -35,16 +36,19 @@ interface Sender extends AutoCloseable {
         private final String topic;
 
         Java(String bootstrap, String topic) {
+            this(bootstrap, topic, Map.of());
+        }
+
+        Java(String bootstrap, String topic, Map<String, Object> security) {
             this.topic = topic;
-            producer = new KafkaProducer<>(
-                    Map.of(
-                            "bootstrap.servers", bootstrap,
-                            "linger.ms", 0,
-                            "batch.size", 100, // Several batches of a partition are in flight.
-                            "max.block.ms", 240_000,
-                            "delivery.timeout.ms", 240_000),
-                    new StringSerializer(),
-                    new StringSerializer());
+            Map<String, Object> settings = new HashMap<>(security);
+            settings.putAll(Map.of(
+                    "bootstrap.servers", bootstrap,
+                    "linger.ms", 0,
+                    "batch.size", 100, // Several batches of a partition are in flight.
+                    "max.block.ms", 240_000,
+                    "delivery.timeout.ms", 240_000));
+            producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
         }
 
         @Override

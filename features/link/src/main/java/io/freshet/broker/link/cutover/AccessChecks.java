@@ -9,6 +9,7 @@ import io.freshet.broker.link.context.LinkContext;
 import io.freshet.broker.link.follow.AclComparison;
 import io.freshet.broker.link.follow.FollowStatus.Subject;
 import io.freshet.broker.link.follow.FollowStatuses;
+import io.freshet.broker.link.source.SourceSettings;
 import io.freshet.broker.link.state.Link;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,8 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
                             + " and ACLs here, then add --accept access.");
         }
 
+        // The link's own user does not move.
+        String own = USER + context.sources().settings(link).values().getOrDefault(SourceSettings.USERNAME, "");
         AclComparison comparison = new AclComparison(
                 topics,
                 link.selection().groups(),
@@ -45,13 +48,13 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
         Listeners listeners = new Listeners(context.broker().config());
         boolean staysAnonymous =
                 !context.sources().authenticates(link) && !listeners.anonymous().isEmpty();
-        authorizer.ifPresent(settings -> found.addAll(permissions(comparison, settings, staysAnonymous)));
+        authorizer.ifPresent(settings -> found.addAll(permissions(comparison, settings, staysAnonymous, own)));
         if (comparison.principals().isEmpty() && listeners.anonymous().isEmpty()) {
             found.add("This cluster requires authentication, and the source has no ACLs that list its users."
                     + " Make sure that all clients have credentials here, then add --accept access.");
         }
         comparison.principals().stream()
-                .filter(principal -> !canAuthenticate(principal, listeners))
+                .filter(principal -> !principal.equals(own) && !canAuthenticate(principal, listeners))
                 .forEach(
                         principal -> found.add(
                                 principal + " has permissions from the source, but no SCRAM or PLAIN credentials here."
@@ -86,9 +89,12 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
                         .toList();
     }
 
-    private List<String> permissions(AclComparison comparison, AuthorizerSettings authorizer, boolean staysAnonymous) {
+    private List<String> permissions(
+            AclComparison comparison, AuthorizerSettings authorizer, boolean staysAnonymous, String own) {
         List<String> found = new ArrayList<>();
-        List<AclBinding> missing = comparison.missing(authorizer);
+        List<AclBinding> missing = comparison.missing(authorizer).stream()
+                .filter(acl -> !acl.entry().principal().equals(own))
+                .toList();
         if (!missing.isEmpty() && !link.selection().acls()) {
             found.add("The link does not copy ACLs. To copy those of topics and groups, run freshet link add " + link
                     + " --acls.");
