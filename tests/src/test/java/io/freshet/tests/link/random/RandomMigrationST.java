@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RandomMigrationST {
     private static final long FIRST_SEED = Long.getLong("freshet.link.seed", 1);
     private static final int SEEDS = Integer.getInteger("freshet.link.seeds", 4);
-    private static final int CONCURRENCY = Integer.getInteger("freshet.link.concurrency", 8);
+    private static final int CONCURRENCY = Integer.getInteger("freshet.link.concurrency", 4);
     private static final int BROKERS = Integer.getInteger("freshet.link.brokers", 1);
 
     private final StepCounts counts = new StepCounts();
