@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.link.random;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +25,7 @@ final class Group implements AutoCloseable {
     final String name;
     final GroupType type;
     final Positions positions;
+    private final Map<TopicPartition, Long> reportedStarts = new HashMap<>();
     private Side side;
     private List<TopicPartition> lastRead = List.of();
     private @Nullable KafkaConsumer<Long, Long> member;
@@ -49,19 +52,30 @@ final class Group implements AutoCloseable {
                 && lastRead.stream().map(TopicPartition::topic).anyMatch(topics::contains);
     }
 
+    /** The start offset that Kafka reports for a share group lacks its last acknowledgements, so those records may be delivered again. */
     void moveTo(Side next) {
         close();
+        if (type == GroupType.SHARE && !next.equals(side)) {
+            positions.allowRedelivery(reportedStarts);
+        }
         side = next;
         lastRead = List.of();
     }
 
     /** Reads and commits all records of the topics. */
-    void read(List<Topic> topics) {
+    void read(List<Topic> topics) throws Exception {
         Map<TopicPartition, Long> ends = new LinkedHashMap<>();
         topics.forEach(topic -> ends.putAll(topic.ends));
         List<String> names = topics.stream().map(topic -> topic.name).toList();
         if (type == GroupType.SHARE) {
             share(names, ends);
+            var reported = side.admin()
+                    .listShareGroupOffsets(Map.of(name, new ListShareGroupOffsetsSpec().topicPartitions(ends.keySet())))
+                    .partitionsToOffsetInfo(name)
+                    .get();
+            ends.keySet()
+                    .forEach(partition -> reportedStarts.put(
+                            partition, requireNonNull(reported.get(partition)).startOffset()));
         } else {
             consume(names, ends);
         }
@@ -122,6 +136,7 @@ final class Group implements AutoCloseable {
                                 .alterConsumerGroupOffsets(name, Map.of(partition, new OffsetAndMetadata(offset)))
                                 .all());
         positions.seek(partition, offset);
+        reportedStarts.remove(partition);
     }
 
     /** What the cluster stores for the group, for the report of a failure. */

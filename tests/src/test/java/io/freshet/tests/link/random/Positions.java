@@ -17,6 +17,7 @@ final class Positions {
     private final HistoryWriter history;
     private final int process;
     private final Map<TopicPartition, Long> next = new HashMap<>();
+    private final Map<TopicPartition, Long> repeatableFrom = new HashMap<>();
 
     Positions(HistoryWriter history, int process) {
         this.history = history;
@@ -36,7 +37,13 @@ final class Positions {
         return next.toString();
     }
 
+    /** The next record of each partition may be an earlier one, down to these offsets. */
+    void allowRedelivery(Map<TopicPartition, Long> offsets) {
+        repeatableFrom.putAll(offsets);
+    }
+
     void seek(TopicPartition partition, long offset) {
+        repeatableFrom.remove(partition);
         next.put(partition, offset);
         history.add(process, Operation.Type.OK, Operation.Function.POLL, List.of(), List.of(partition.toString()), "");
     }
@@ -44,6 +51,10 @@ final class Positions {
     void advance(Iterable<ConsumerRecord<Long, Long>> records) {
         for (ConsumerRecord<Long, Long> record : records) {
             TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+            Long from = repeatableFrom.remove(partition);
+            if (from != null && from <= record.offset() && record.offset() < of(partition)) {
+                seek(partition, record.offset());
+            }
             history.add(
                     process,
                     Operation.Type.OK,
