@@ -1,56 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.link;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.freshet.tests.Command;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 
 /** A release of Apache Kafka from 2.1 to 3.9. */
 record KafkaRelease(String version) {
-    private static final String POM = """
-            <project>
-              <modelVersion>4.0.0</modelVersion>
-              <groupId>io.freshet</groupId><artifactId>source-kafka</artifactId><version>0</version>
-              <dependencies>
-                <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.12</artifactId><version>VERSION</version></dependency>
-                ZOOKEEPER
-              </dependencies>
-            </project>
-            """;
-
-    /** ZooKeeper 3.4 cannot connect on Java 14 and later. */
-    private static final String ZOOKEEPER =
-            "<dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>3.5.9</version>"
-                    + "<exclusions><exclusion><groupId>com.github.spotbugs</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>";
-
-    /** Resolves the broker's jars with Maven, unless an earlier run has, and returns their directory. */
+    /** The directory of the broker's jars. */
     Path resolve() throws IOException, InterruptedException {
-        Path project =
-                Files.createDirectories(Path.of("target", "kafka-" + version).toAbsolutePath());
-        Path jars = project.resolve("lib");
-        if (!Files.isDirectory(jars)) {
-            Path pom = Files.writeString(
-                    project.resolve("pom.xml"),
-                    POM.replace("VERSION", version).replace("ZOOKEEPER", isBefore("2.4") ? ZOOKEEPER : ""));
-            Command maven = Command.exec(
-                    600,
-                    Map.of("MAVEN_OPTS", "-XX:TieredStopAtLevel=1"),
-                    List.of(
-                            "mvn",
-                            "-B",
-                            "-q",
-                            "-f",
-                            pom.toString(),
-                            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"));
-            assertThat(maven.code()).as("%s", maven).isZero();
-            Files.move(project.resolve("target/dependency"), jars);
-        }
-        return jars;
+        String kafka = "org.apache.kafka:kafka_2.12:" + version;
+        // ZooKeeper 3.4 cannot connect on Java 14 and later.
+        return isBefore("2.4")
+                ? MavenJars.resolve("kafka-" + version, kafka, "org.apache.zookeeper:zookeeper:3.5.9")
+                : MavenJars.resolve("kafka-" + version, kafka);
     }
 
     boolean isBefore(String other) {

@@ -25,7 +25,8 @@ final class MavenJars {
                     .map(
                             artifact -> artifact.replaceFirst(
                                     "(.*):(.*):(.*)",
-                                    "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version></dependency>"))
+                                    "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version>"
+                                            + "<exclusions><exclusion><groupId>com.github.spotbugs</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>"))
                     .collect(Collectors.joining());
             Path pom = Files.writeString(project.resolve("pom.xml"), """
                     <project>

@@ -54,7 +54,7 @@ final class Gates {
             findings = Sentences.firstOf(deadline.await("evaluating the gate", check));
         } catch (FreshetException e) {
             findings = List.of(Sentences.of(e.getMessage())
-                    + " Check that the source is reachable and that the link's user has the required permissions."
+                    + " Retry. If this persists, check that the source is reachable and that the link's user has the required permissions."
                     + (deadline.isOver() ? " For a large link, select fewer topics with --topics." : ""));
         }
         GateResult.Status failed =

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a round for each link periodically and after each change of the links, if this broker is the follower. Two brokers
+ * Runs a round for each link periodically and after each change of it, if this broker is the follower. Two brokers
  * may briefly both be, so every step is idempotent or a compare-and-swap. Thread-safe.
  */
 public final class Following implements LinkPart {
@@ -51,6 +51,11 @@ public final class Following implements LinkPart {
 
         @Nullable
         Links seen;
+
+        /** The link and its topics in {@link #seen}. */
+        List<Object> own = List.of();
+
+        boolean hasChanged;
 
         long endedNanos;
         boolean isRunning;
@@ -106,13 +111,19 @@ public final class Following implements LinkPart {
         }
         for (Link link : links.all()) {
             Progress state = progressOf(link.name());
-            boolean isDue = state.seen != links || clock.nanoTime() - state.endedNanos >= INTERVAL_NANOS;
+            if (state.seen != links) {
+                List<Object> own = List.of(link, links.topicsOf(link.name()));
+                state.hasChanged |= !own.equals(state.own);
+                state.own = own;
+                state.seen = links;
+            }
+            boolean isDue = state.hasChanged || clock.nanoTime() - state.endedNanos >= INTERVAL_NANOS;
             CompletableFuture<Object> requested = state.requested;
             if (!state.isRunning
                     && (requested != null || (isDue && FollowStatuses.follower(context.broker()) == nodeId))) {
                 pool.execute(() -> run(link, state, requested));
                 state.isRunning = true;
-                state.seen = links;
+                state.hasChanged = false;
                 state.requested = null;
             }
         }
@@ -146,7 +157,9 @@ public final class Following implements LinkPart {
     private synchronized FollowStatus finish(Link link, Progress state, long startMs, Findings findings) {
         Set<Finding> known = new HashSet<>(state.status.problems());
         for (Finding problem : findings.problems) {
-            if (!known.contains(problem) && !pool.isShutdown()) {
+            if (!known.contains(problem)
+                    && !pool.isShutdown()
+                    && context.store().current().link(link.name()).isPresent()) {
                 LOG.warn(
                         "Link {}: {}{}",
                         link.name(),

@@ -22,7 +22,8 @@ class SealedRegistriesTest {
         Link link = registries.seal(new Link("old", "kafka:9092", "id", "", Link.Selection.NONE, 0, 0), address);
 
         assertThat(new String(Question.encode(link), StandardCharsets.UTF_8)).doesNotContain("hunter2");
-        assertThat(new LinkRequests.Connect("old", null, null, null, new LinkRequests.Registry(address)).toString())
+        assertThat(new LinkRequests.Connect("old", null, null, null, new LinkRequests.Registry(address), false)
+                        .toString())
                 .contains("https://registry:8081")
                 .doesNotContain("hunter2");
         assertThat(registries.open(link.withSelection(Link.Selection.NONE).withSealedSettings("")))
