@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** Detects that anyone may write to this cluster, and therefore to a source with the credentials of a link. */
 public record OpenAccess(ServerConfig config, Collection<AclBinding> acls) {
@@ -28,7 +30,7 @@ public record OpenAccess(ServerConfig config, Collection<AclBinding> acls) {
         return anonymousWrites(new Listeners(config).anonymous()).map(OpenAccess::sentence);
     }
 
-    /** Whether the ACL lets anonymous clients write. */
+    /** Whether the ACL lets anonymous clients write or delete records. */
     public boolean isOpenedBy(AclBinding acl) {
         return allowsAnonymousWrites(acl)
                 && !new Listeners(config).anonymousForClients().isEmpty();
@@ -51,7 +53,7 @@ public record OpenAccess(ServerConfig config, Collection<AclBinding> acls) {
                 .or(() -> acls.stream()
                         .filter(OpenAccess::allowsAnonymousWrites)
                         .findAny()
-                        .map(acl -> "an ACL allows " + acl.entry().principal() + " to write"));
+                        .map(acl -> "an ACL allows " + acl.entry().principal() + " to write or delete"));
         return listeners.stream()
                 .findFirst()
                 .flatMap(listener ->
@@ -59,7 +61,10 @@ public record OpenAccess(ServerConfig config, Collection<AclBinding> acls) {
     }
 
     private static boolean allowsAnonymousWrites(AclBinding acl) {
-        return Acls.allowsProducing(acl)
+        // DeleteRecords is also applied to the source.
+        return Acls.isAllow(acl)
+                && acl.pattern().resourceType() == ResourceType.TOPIC
+                && (Acls.includes(acl, AclOperation.WRITE) || Acls.includes(acl, AclOperation.DELETE))
                 && Set.of(Acls.EVERYONE, Acls.ANONYMOUS).contains(acl.entry().principal());
     }
 

@@ -48,6 +48,13 @@ class OpenAccessTest {
     }
 
     @Test
+    void deletingRecordsCountsAsWriting() {
+        AclBinding purge = Acls.allow(Acls.EVERYONE, "*", AclOperation.DELETE, PUBLIC.pattern());
+        assertThat(access("PLAINTEXT", Map.of()).isOpenedBy(purge)).isTrue();
+        assertThat(access("PLAINTEXT", Map.of(), purge).warning()).isPresent();
+    }
+
+    @Test
     void aSeparateInterBrokerListenerIsOnlyReported() {
         OpenAccess access = access("SSL", Map.of("listener.name.users.ssl.client.auth", "required"), PUBLIC);
         assertThat(access.warning()).isEmpty();
