@@ -139,6 +139,7 @@ class LinkAccessST {
                 denied + "|" + removed + "|" + shared,
                 acl(ALLOW, "eve", WRITE, TOPIC, denied),
                 acl(DENY, "eve", WRITE, TOPIC, denied),
+                acl(ALLOW, "link", WRITE, TOPIC, removed),
                 acl(ALLOW, "*", WRITE, TOPIC, shared),
                 exception);
 
@@ -146,9 +147,14 @@ class LinkAccessST {
         awaitNote("A copied DENY", "--remove --deny-principal User:eve", shared);
         write("eve", denied);
         assertThatThrownBy(() -> write("eve", shared)).hasCauseInstanceOf(AuthorizationException.class);
+        String bootstrap = PasswordServer.plainAddress(freshet);
+        assertThat(gate(bootstrap, removed)).contains("Topic:" + removed, "may have been fenced");
+        assertThat(gate(bootstrap, shared)).contains("A copied DENY", "--remove --deny-principal User:eve");
+        add(admin, acl(ALLOW, "eve", WRITE, TOPIC, removed));
         remove(admin, exception);
         awaitNote("is not copied", shared);
         write("eve", shared);
+        assertThat(gate(bootstrap, denied + "|" + removed + "|" + shared)).isEmpty();
     }
 
     @Test

@@ -64,6 +64,7 @@ class MigrationGuideIT {
             allow(source.admin(), "link", ResourceType.TRANSACTIONAL_ID, "*", DESCRIBE);
             allow(source.admin(), "link", ResourceType.CLUSTER, "kafka-cluster", DESCRIBE, IDEMPOTENT_WRITE);
             allow(source.admin(), "shop", ResourceType.TOPIC, topic, WRITE);
+            allow(source.admin(), "shop", ResourceType.GROUP, "*", READ);
             allow(source.admin(), "admin", ResourceType.CLUSTER, "kafka-cluster", ALTER);
             allow(cluster.admin, "admin", ResourceType.CLUSTER, "kafka-cluster", ALTER);
             readPage(kafka, freshet);

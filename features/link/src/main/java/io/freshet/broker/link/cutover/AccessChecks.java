@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
 
 /** The findings of the gate {@code access}: who may use the source, but would be locked out of this cluster. It blocks. */
@@ -103,15 +104,32 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
                 .forEach(command -> found.add("A permission of the source is missing here. Run: " + command));
         AclCommands.of("--remove", comparison.blocking(authorizer))
                 .forEach(command -> found.add("A DENY here rejects what the source allows. Run: " + command));
-        List<String> unknown = comparison.unknown(authorizer, staysAnonymous ? Acls.ANONYMOUS : Acls.EVERYONE).stream()
-                .map(resource -> SecurityUtils.resourceTypeName(resource.resourceType()) + ":" + resource.name())
-                .toList();
+        AclCommands.of("--remove", comparison.possibleFences())
+                .forEach(command ->
+                        found.add("A copied DENY rejects writes here. If that is intended, add --accept access."
+                                + " If it is meant to fence only the source, run: " + command));
+        String anyone = staysAnonymous ? Acls.ANONYMOUS : Acls.EVERYONE;
+        List<ResourcePattern> unusable = comparison.unusable(
+                authorizer, anyone, context.sources().settings(link).likelyPrincipal());
+        if (!unusable.isEmpty()) {
+            found.add(
+                    "No ACL allows a producer or group member to use " + names(unusable)
+                            + ", so the source may have been fenced before its ACLs were copied."
+                            + " Grant Write on topics and Read on groups here with kafka-acls.sh, or add --accept access if no client needs that.");
+        }
+        List<ResourcePattern> unknown = comparison.unknown(authorizer, anyone);
         if (!unknown.isEmpty()) {
             found.add(
-                    "No ACL of the source shows who uses " + Sentences.list(unknown)
+                    "No ACL of the source shows who uses " + names(unknown)
                             + ", and this cluster restricts access. Grant their clients access with kafka-acls.sh, then add --accept access.");
         }
         return found;
+    }
+
+    private static String names(List<ResourcePattern> resources) {
+        return Sentences.list(resources.stream()
+                .map(resource -> SecurityUtils.resourceTypeName(resource.resourceType()) + ":" + resource.name())
+                .toList());
     }
 
     /** Certificates and tokens are issued elsewhere, so their users cannot be verified. */

@@ -31,6 +31,8 @@ public final class AclComparison {
     private final Set<AclBinding> permissions = new HashSet<>();
     /** The ALLOWs that the link has copied. The source may have been fenced since. */
     private final List<AclBinding> copied;
+    /** The DENYs that the link has copied for the topics, and that reject a producer. */
+    private final List<AclBinding> possibleFences;
 
     /** @param groups all groups of the source */
     public AclComparison(
@@ -56,6 +58,7 @@ public final class AclComparison {
                 .filter(isCopied)
                 .flatMap(acl -> scope.narrow(acl).stream())
                 .toList();
+        possibleFences = AclPlan.possibleFences(Set.copyOf(topics), local, AclPlan.only(here, isCopied));
         Stream<AclBinding> localAllows = here.stream().filter(Acls::isAllow).flatMap(acl -> scope.narrow(acl).stream());
         atSource.stream().flatMap(acl -> scope.narrow(acl).stream()).forEach(this::addPermissions);
         // A producer that is fenced at the source may write only here.
@@ -131,11 +134,35 @@ public final class AclComparison {
                 .filter(resource ->
                         Stream.concat(source.on(resource), earlier.on(resource)).noneMatch(Acls::isAllow))
                 .filter(resource -> !operations(resource).stream()
-                        .map(operation -> Acls.allow(anyone, "*", operation, resource))
-                        .allMatch(permission -> isSuperUser(permission, authorizer)
-                                || (isGranted(permission, authorizer)
-                                        && local.denials(permission).isEmpty())))
+                        .allMatch(operation -> isAllowed(Acls.allow(anyone, "*", operation, resource), authorizer)))
                 .toList();
+    }
+
+    /** The topics without a producer, and the groups without a consumer, in both clusters. A fence before the first copy leaves no other trace. */
+    public List<ResourcePattern> unusable(AuthorizerSettings authorizer, String anyone, String linkPrincipal) {
+        Acls permitted = new Acls(permissions);
+        Set<ResourcePattern> unknown = Set.copyOf(unknown(authorizer, anyone));
+        return resources.stream()
+                .filter(resource -> !unknown.contains(resource))
+                .filter(resource -> {
+                    AclOperation use =
+                            resource.resourceType() == ResourceType.GROUP ? AclOperation.READ : AclOperation.WRITE;
+                    return !isAllowed(Acls.allow(anyone, "*", use, resource), authorizer)
+                            && Stream.concat(permitted.on(resource), local.on(resource))
+                                    .filter(acl -> Acls.isAllow(acl) && Acls.includes(acl, use))
+                                    .allMatch(acl -> acl.entry().principal().equals(linkPrincipal));
+                })
+                .toList();
+    }
+
+    public List<AclBinding> possibleFences() {
+        return possibleFences;
+    }
+
+    private boolean isAllowed(AclBinding permission, AuthorizerSettings authorizer) {
+        return isSuperUser(permission, authorizer)
+                || (isGranted(permission, authorizer)
+                        && local.denials(permission).isEmpty());
     }
 
     private boolean isGranted(AclBinding permission, AuthorizerSettings authorizer) {

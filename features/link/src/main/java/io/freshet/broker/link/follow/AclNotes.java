@@ -7,7 +7,6 @@ import io.freshet.broker.link.follow.FollowStatus.Subject;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Reports where the ACLs of the clusters differ on purpose, and what may be a fence from before the first copy. */
@@ -31,12 +30,7 @@ record AclNotes(Findings findings) {
         note(
                 "A copied DENY rejects writes here. If it is meant to fence only the source, run: ",
                 "--remove",
-                AclPlan.only(
-                        own,
-                        acl -> !Acls.isAllow(acl)
-                                && topics.contains(acl.pattern().name())
-                                && Acls.includes(acl, AclOperation.WRITE)
-                                && here.limitedBy(acl).anyMatch(Acls::allowsProducing)));
+                AclPlan.possibleFences(topics, here, own));
         List<String> unwritable = topics.stream()
                 .filter(topic -> here.on(Acls.literal(ResourceType.TOPIC, topic))
                         .noneMatch(acl -> Acls.allowsProducing(acl)

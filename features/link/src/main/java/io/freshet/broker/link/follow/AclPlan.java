@@ -84,6 +84,16 @@ record AclPlan(AclChange change, List<AclBinding> kept, List<AclBinding> withhel
         return fences;
     }
 
+    /** The copied DENYs that reject a producer. Each is an exception to a wider ALLOW, or a fence from before the first copy. */
+    static List<AclBinding> possibleFences(Set<String> topics, Acls here, List<AclBinding> own) {
+        return only(
+                own,
+                acl -> !Acls.isAllow(acl)
+                        && topics.contains(acl.pattern().name())
+                        && Acls.includes(acl, AclOperation.WRITE)
+                        && here.limitedBy(acl).anyMatch(Acls::allowsProducing));
+    }
+
     private static boolean concernsClients(AclBinding acl) {
         return acl.entry().operation() == AclOperation.ALL
                 || CLIENT_OPERATIONS.contains(acl.entry().operation());
