@@ -134,6 +134,7 @@ class OldSourceST {
             assertWrittenToBoth(moved, orders, 102);
             link.succeed("switch", "--topics", "live-.*", "--quiet-period", "1s");
             assertWrittenToBoth(moved, orders, 103);
+            commit(cluster.admin(), orders, 104);
             link.succeed("finish", "--topics", "live-.*");
         }
     }
