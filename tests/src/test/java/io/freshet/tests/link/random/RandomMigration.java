@@ -213,6 +213,9 @@ final class RandomMigration {
         if (!topics.isEmpty()) {
             retry("switch", topics, link::switchOver);
             scenario.groups.forEach(Group::close);
+            for (Topic topic : scenario.topics) {
+                new TopicSteps(scenario).addMissingPartitions(topic);
+            }
             retry("finish", topics, link::finish);
         }
         retry("delete", false, operator::delete);

@@ -28,6 +28,30 @@ record TopicSteps(Scenario scenario) {
         }
     }
 
+    /** What the gate {@code topics} advises for partitions that were added at the source after the switch. */
+    void addMissingPartitions(Topic topic) throws Exception {
+        int count = scenario.source
+                .admin()
+                .describeTopics(List.of(topic.name))
+                .allTopicNames()
+                .get()
+                .values()
+                .iterator()
+                .next()
+                .partitions()
+                .size();
+        if (count > topic.ends.size()) {
+            scenario.note("  add the source's partitions to " + topic.name);
+            scenario.freshet
+                    .admin()
+                    .createPartitions(Map.of(topic.name, NewPartitions.increaseTo(count)))
+                    .all()
+                    .get();
+            scenario.clusters.awaitMetadata();
+            topic.grow(count);
+        }
+    }
+
     /** No record expires during a test. {@link #deleteRecords} has that effect. */
     void changeRetention(Topic topic) throws Exception {
         pickSide(topic)
