@@ -11,10 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,12 +75,7 @@ class RackAwareSourceST {
 
     /** Does not read from the source, which would count in its metrics. */
     private static void awaitEnd(BrokersInOneProcess freshet, long offset) {
-        TopicPartition partition = new TopicPartition(TOPIC, 0);
-        eventually(() -> assertThat(freshet.admin
-                        .listOffsets(Map.of(partition, OffsetSpec.latest()))
-                        .partitionResult(partition)
-                        .get()
-                        .offset())
-                .isEqualTo(offset));
+        eventually(() -> assertThat(Batches.of(freshet.admin, TOPIC).get(0))
+                .anyMatch(batch -> batch.lastOffset() == offset - 1));
     }
 }
