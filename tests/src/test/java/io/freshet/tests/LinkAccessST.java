@@ -130,7 +130,7 @@ class LinkAccessST {
     }
 
     @Test
-    void aFenceBeforeTheFirstCopyIsSkippedOrReported() throws Exception {
+    void aFenceBeforeTheFirstCopyIsReported() throws Exception {
         String denied = source.createTopic("denied", 1, Map.of());
         String removed = source.createTopic("removed", 1, Map.of());
         String shared = source.createTopic("shared", 1, Map.of());
@@ -145,13 +145,14 @@ class LinkAccessST {
 
         awaitNote(removed, "No ACL allows a producer");
         awaitNote("A copied DENY", "--remove --deny-principal User:eve", shared);
-        write("eve", denied);
+        assertThatThrownBy(() -> write("eve", denied)).hasCauseInstanceOf(AuthorizationException.class);
         assertThatThrownBy(() -> write("eve", shared)).hasCauseInstanceOf(AuthorizationException.class);
         String bootstrap = PasswordServer.plainAddress(freshet);
         assertThat(gate(bootstrap, removed)).contains("Topic:" + removed, "may have been fenced");
         assertThat(gate(bootstrap, shared)).contains("A copied DENY", "--remove --deny-principal User:eve");
         add(admin, acl(ALLOW, "eve", WRITE, TOPIC, removed));
-        remove(admin, exception);
+        assertThat(gate(bootstrap, denied)).contains("A copied DENY");
+        remove(admin, exception, acl(DENY, "eve", WRITE, TOPIC, denied));
         awaitNote("is not copied", shared);
         write("eve", shared);
         assertThat(gate(bootstrap, denied + "|" + removed + "|" + shared)).isEmpty();

@@ -89,9 +89,6 @@ final class AccessRound {
         Set<AclBinding> atSource = topics.isEmpty() ? Set.of() : acls(source);
         AclScope scope = new AclScope(topics, link.selection().groups(), atSource);
         Set<AclBinding> wanted = narrowed(scope, atSource);
-        Set<AclBinding> fences = AclPlan.fences(atSource).stream()
-                .flatMap(acl -> scope.narrow(acl).stream())
-                .collect(Collectors.toSet());
         Set<AclBinding> present = Acls.in(latestImage());
         Set<String> made = seen.made(link.name(), ACLS);
         List<AclBinding> own =
@@ -99,7 +96,6 @@ final class AccessRound {
         AclScope selected = new AclScope(topics, link.selection().groups(), own);
         AclPlan plan = AclPlan.of(
                 wanted,
-                fences,
                 present,
                 own,
                 acl -> !topics.isEmpty() && selected.narrow(acl).contains(acl));

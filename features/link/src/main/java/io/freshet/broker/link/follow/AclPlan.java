@@ -2,15 +2,12 @@
 package io.freshet.broker.link.follow;
 
 import io.freshet.broker.link.access.Acls;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
 
 /**
  * Decides which differences from the source's ACLs are applied. Operators fence the source by revoking the permissions of clients that
@@ -26,16 +23,12 @@ record AclPlan(AclChange change, List<AclBinding> kept, List<AclBinding> withhel
 
     /**
      * @param wanted the source's ACLs, narrowed
-     * @param fences the result of {@link #fences}, narrowed
      * @param own those of {@code present} that the link created
      * @param isSelected whether the link still covers the resources of an ACL
      */
     static AclPlan of(
-            Set<AclBinding> wanted,
-            Set<AclBinding> fences,
-            Set<AclBinding> present,
-            List<AclBinding> own,
-            Predicate<AclBinding> isSelected) {
+            Set<AclBinding> wanted, Set<AclBinding> present, List<AclBinding> own, Predicate<AclBinding> isSelected) {
+
         List<AclBinding> missing =
                 wanted.stream().filter(acl -> !present.contains(acl)).toList();
         Acls arriving = new Acls(missing);
@@ -44,7 +37,7 @@ record AclPlan(AclChange change, List<AclBinding> kept, List<AclBinding> withhel
         // A DENY that arrives together with the ALLOW that it limits is an exception to it, not a fence.
         Predicate<AclBinding> isWithheld = acl -> !Acls.isAllow(acl)
                 && concernsClients(acl)
-                && (fences.contains(acl) || limits(acl, copied) || (limits(acl, here) && !limits(acl, arriving)));
+                && (limits(acl, copied) || (limits(acl, here) && !limits(acl, arriving)));
 
         List<AclBinding> gone =
                 own.stream().filter(acl -> !wanted.contains(acl)).toList();
@@ -56,32 +49,6 @@ record AclPlan(AclChange change, List<AclBinding> kept, List<AclBinding> withhel
                 new AclChange(only(missing, isWithheld.negate()), only(gone, isKept.negate())),
                 only(gone, isKept),
                 only(missing, isWithheld));
-    }
-
-    /** The DENYs that cancel a whole ALLOW for Write, on the resources of that ALLOW. They are fences even at the first copy. */
-    static List<AclBinding> fences(Collection<AclBinding> atSource) {
-        Acls acls = new Acls(atSource);
-        List<AclBinding> fences = new ArrayList<>();
-        for (AclBinding deny : atSource) {
-            AccessControlEntry entry = deny.entry();
-            if (!Acls.isAllow(deny) && entry.operation() == AclOperation.WRITE) {
-                acls.limitedBy(deny)
-                        .filter(allow ->
-                                allow.entry().principal().equals(entry.principal()) && Acls.covers(deny, allow))
-                        .forEach(allow -> {
-                            fences.add(new AclBinding(allow.pattern(), entry));
-                            // kafka-acls.sh --producer denies Describe too.
-                            fences.add(new AclBinding(
-                                    allow.pattern(),
-                                    new AccessControlEntry(
-                                            entry.principal(),
-                                            entry.host(),
-                                            AclOperation.DESCRIBE,
-                                            AclPermissionType.DENY)));
-                        });
-            }
-        }
-        return fences;
     }
 
     /** The copied DENYs that reject a producer. Each is an exception to a wider ALLOW, or a fence from before the first copy. */

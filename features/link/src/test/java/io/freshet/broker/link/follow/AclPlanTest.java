@@ -19,7 +19,7 @@ class AclPlanTest {
     @Test
     void aKeptAllowKeepsItsExceptionsButAdministrationIsRevoked() {
         List<AclBinding> own = acls("ALLOW * READ TOPIC a", "DENY bob READ TOPIC a", "ALLOW bob DELETE TOPIC a");
-        AclPlan plan = AclPlan.of(Set.of(), Set.of(), Set.copyOf(own), own, acl -> true);
+        AclPlan plan = AclPlan.of(Set.of(), Set.copyOf(own), own, acl -> true);
         assertThat(plan.kept()).isEqualTo(own.subList(0, 2));
         assertThat(plan.change().revoked()).containsExactly(own.get(2));
     }
@@ -27,20 +27,20 @@ class AclPlanTest {
     @Test
     void nothingIsKeptForWhatHasLeftTheLink() {
         List<AclBinding> own = acls("ALLOW * READ TOPIC a", "DENY bob READ TOPIC a");
-        assertThat(AclPlan.of(Set.of(), Set.of(), Set.copyOf(own), own, acl -> false)
+        assertThat(AclPlan.of(Set.of(), Set.copyOf(own), own, acl -> false)
                         .change()
                         .revoked())
                 .isEqualTo(own);
     }
 
     @Test
-    void anExceptionToAWiderAllowIsNoFence() {
-        assertThat(AclPlan.fences(acls(
-                        "ALLOW bob WRITE TOPIC a+",
-                        "ALLOW * WRITE TOPIC ab",
-                        "ALLOW bob ALL TOPIC ab",
-                        "DENY bob WRITE TOPIC ab")))
-                .isEmpty();
+    void aBanFromBeforeTheFirstCopyIsCopied() {
+        List<AclBinding> wanted = acls("ALLOW bob WRITE TOPIC a", "DENY bob WRITE TOPIC a");
+
+        assertThat(AclPlan.of(Set.copyOf(wanted), Set.of(), List.of(), acl -> true)
+                        .change()
+                        .missing())
+                .hasSameElementsAs(wanted);
     }
 
     /** From text such as {@code ALLOW bob READ TOPIC ord+}, where a plus marks a prefix. */
