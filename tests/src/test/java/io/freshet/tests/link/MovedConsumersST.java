@@ -171,6 +171,23 @@ class MovedConsumersST {
     }
 
     @Test
+    void anUnselectedShareGroupStartsAsConfiguredAtTheSource() throws Exception {
+        OwnLink link = OwnLink.create("configured", source, cluster);
+        OwnLink.configure(
+                source.admin(), ConfigResource.Type.GROUP, "unselected", "share.auto.offset.reset", "earliest");
+        TopicPartition partition = link.add(link.topicWith(2));
+        Batches.awaitEqual(source.admin(), cluster.admin(), partition.topic());
+
+        try (var consumer = new KafkaShareConsumer<>(
+                Map.of("bootstrap.servers", cluster.bootstrap(), "group.id", "unselected"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.subscribe(List.of(partition.topic()));
+            assertThat(nextOffset(consumer::poll, partition)).isZero();
+        }
+    }
+
+    @Test
     void aConsumerWaitsForALostSourceAndThenContinuesAtTheEndOfTheCopy() throws Exception {
         OwnLink link = OwnLink.create("lost", source, cluster);
         link.limit(1);

@@ -96,6 +96,13 @@ final class GroupOffsets {
         problem = reason;
     }
 
+    /** A group that only runs here needs nothing from the source. */
+    void notConfigured(String reason) {
+        if (!sourceTopics.isEmpty()) {
+            problem = reason;
+        }
+    }
+
     void copied() {
         local.putAll(incoming);
         incoming.clear();

@@ -57,6 +57,11 @@ final class GroupPass {
                 (group, offsets) -> offsets.movedIn(groups.getOrDefault(group, Set.of()));
         requireSameTopics(outgoing);
         limitToFed();
+        new ShareConfigs(context.broker(), source.admin(), local.admin())
+                .copy(
+                        compared.keySet().stream().filter(Group::isShare).toList(),
+                        (group, problem) ->
+                                Objects.requireNonNull(compared.get(group)).notConfigured(problem));
         LocalCommits commits = new LocalCommits(context.broker(), local);
         commit(
                 (group, offsets) -> offsets.incoming,

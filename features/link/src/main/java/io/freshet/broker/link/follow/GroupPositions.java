@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
@@ -240,10 +241,37 @@ final class GroupPositions {
             if (pending != null || storedOffset >= 0) {
                 return CompletableFuture.completedFuture(pending == null ? storedOffset : pending.offset());
             }
-            return sources.adminAsync(compared.link)
-                    .thenCompose(source -> new Groups(source).requireShareState(group, partition))
-                    .thenApply(done -> storedOffset);
+            return firstStart(compared, partition);
         });
+    }
+
+    /** A share group without a position starts where the source's {@code share.auto.offset.reset} says, which the pass has copied. */
+    private CompletableFuture<Long> firstStart(Compared compared, TopicPartition partition) {
+        GroupOutcome outcome = compared.outcome;
+        if (outcome.status() == GroupOutcome.Status.COMPARED
+                && !outcome.problem().isEmpty()) {
+            throw new FreshetException(ErrorKind.UNAVAILABLE, outcome.problem());
+        }
+        ConfigResource group =
+                new ConfigResource(ConfigResource.Type.GROUP, outcome.group().name());
+        return broker.metadata()
+                .controller()
+                .barrier()
+                .thenCompose(done -> sources.adminAsync(compared.link))
+                .thenCompose(source -> new Groups(source).requireShareState(group.name(), partition))
+                // The share partition's own view of the configuration can lag behind the metadata.
+                .thenApply(done -> "earliest"
+                                .equals(broker.metadata()
+                                        .image()
+                                        .configs()
+                                        .configMapForResource(group)
+                                        .get(ShareConfigs.RESET))
+                        ? broker.topics()
+                                .partitions()
+                                .log(partition)
+                                .orElseThrow()
+                                .logStartOffset()
+                        : -1L);
     }
 
     /** An outage of the source must not stop the moved consumers of a switched topic, and the link's user needs no access to groups that only run here. */

@@ -79,13 +79,6 @@ public final class GroupSync {
                         "The group has members in both clusters, so it reads records twice. Stop the members in one of them.");
             }
         }
-        new ShareConfigs(context.broker(), source, clusters.local())
-                .copy(
-                        result.outcomes.stream()
-                                .map(GroupOutcome::group)
-                                .filter(Group::isShare)
-                                .toList(),
-                        result.problems::putIfAbsent);
         return result;
     }
 

@@ -17,12 +17,13 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Copies the settings that decide which records a share group gets. Other consumers have them in their own configuration. It blocks. */
 record ShareConfigs(FeatureContext broker, Admin source, Admin local) {
-    private static final Set<String> KEYS = Set.of("share.auto.offset.reset", "share.isolation.level");
+    static final String RESET = "share.auto.offset.reset";
+    private static final Set<String> KEYS = Set.of(RESET, "share.isolation.level");
 
     /** A value that is set in this cluster stays. */
-    void copy(List<Group> groups, BiConsumer<String, String> onProblem) {
+    void copy(List<Group> groups, BiConsumer<Group, String> onProblem) {
         BiConsumer<ConfigResource, FreshetException> onFailure = (group, e) -> onProblem.accept(
-                group.name(),
+                new Group(group.name(), true),
                 "Failed to copy the share group's configuration, which requires DescribeConfigs on the group at the source: "
                         + e.getMessage());
         var described = source.describeConfigs(
