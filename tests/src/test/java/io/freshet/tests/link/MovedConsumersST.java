@@ -171,6 +171,34 @@ class MovedConsumersST {
     }
 
     @Test
+    void aShareGroupThatIsResetToTheStartOffsetOfTheSourceReturnsToAllRecords() throws Exception {
+        OwnLink link = OwnLink.create("reset", source, cluster);
+        TopicPartition partition = link.add(link.topicWith(5));
+        eventually(() -> source.admin()
+                .alterShareGroupOffsets(link.name(), Map.of(partition, 0L))
+                .all()
+                .get());
+        Map<String, Object> settings = Map.of("bootstrap.servers", source.bootstrap(), "group.id", link.name());
+        Runnable readAtSource = () -> {
+            try (var consumer =
+                    new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                consumer.subscribe(List.of(partition.topic()));
+                assertThat(nextOffset(consumer::poll, partition)).isZero();
+                consumer.commitSync();
+            }
+        };
+        readAtSource.run();
+        eventually(() -> cluster.admin()
+                .alterShareGroupOffsets(link.name(), Map.of(partition, 0L))
+                .all()
+                .get());
+
+        assertThat(link.run("return", false).succeeded()).isTrue();
+
+        readAtSource.run();
+    }
+
+    @Test
     void anUnselectedShareGroupStartsAsConfiguredAtTheSource() throws Exception {
         OwnLink link = OwnLink.create("configured", source, cluster);
         OwnLink.configure(

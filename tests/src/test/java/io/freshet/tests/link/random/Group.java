@@ -53,10 +53,14 @@ final class Group implements AutoCloseable {
     }
 
     /** The start offset that Kafka reports for a share group lacks its last acknowledgements, so those records may be delivered again. */
+    void restartAtReportedOffsets() {
+        positions.allowRedelivery(reportedStarts);
+    }
+
     void moveTo(Side next) {
         close();
-        if (type == GroupType.SHARE && !next.equals(side)) {
-            positions.allowRedelivery(reportedStarts);
+        if (!next.equals(side)) {
+            restartAtReportedOffsets();
         }
         side = next;
         lastRead = List.of();

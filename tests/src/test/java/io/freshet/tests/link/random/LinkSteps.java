@@ -51,6 +51,9 @@ record LinkSteps(Scenario scenario, Operator operator, ClientSteps clients, Acce
                 losingHistory.add(topic);
             }
         }
+        scenario.groups.stream()
+                .filter(group -> group.side().equals(scenario.source))
+                .forEach(Group::restartAtReportedOffsets);
         try {
             moveWhileWriting("return", topics);
         } finally {

@@ -153,7 +153,8 @@ final class Operator {
         try {
             return commands.run(LinkRequests.encode(command, request), resultType);
         } catch (FreshetException e) {
-            if (e.kind() == ErrorKind.INDETERMINATE) {
+            if (Set.of(ErrorKind.INDETERMINATE, ErrorKind.INTERNAL, ErrorKind.CORRUPT)
+                    .contains(e.kind())) {
                 throw e;
             }
             throw new Rejection(e.getMessage());

@@ -49,6 +49,7 @@ class RandomMigrationST {
             System.out.print(counts);
         }
         assertThat(failures).as("failed seeds, whose steps are in the output").isEmpty();
+        assertThat(counts.alwaysRejected()).as("steps that never succeeded").isEmpty();
     }
 
     private Optional<String> failureOf(ClusterPair clusters, long seed, Path directory) throws IOException {

@@ -2,6 +2,7 @@
 package io.freshet.tests.link.random;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -16,6 +17,14 @@ final class StepCounts {
 
     synchronized void rejected(String kind) {
         rejected.merge(kind, 1, Integer::sum);
+    }
+
+    /** The kinds that were taken often enough for one to succeed. */
+    synchronized List<String> alwaysRejected() {
+        return taken.entrySet().stream()
+                .filter(kind -> kind.getValue() >= 20 && kind.getValue().equals(rejected.get(kind.getKey())))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     @Override

@@ -106,7 +106,7 @@ record AccessChecks(LinkContext context, Link link, SourceReader source) {
                 .forEach(command -> found.add("A DENY here rejects what the source allows. Run: " + command));
         AclCommands.of("--remove", comparison.possibleFences())
                 .forEach(command ->
-                        found.add("A copied DENY rejects writes here. If that is intended, add --accept access."
+                        found.add("A copied DENY rejects clients here. If that is intended, add --accept access."
                                 + " If it is meant to fence only the source, run: " + command));
         String anyone = staysAnonymous ? Acls.ANONYMOUS : Acls.EVERYONE;
         List<ResourcePattern> unusable = comparison.unusable(

@@ -28,7 +28,7 @@ record AclNotes(Findings findings) {
     void earlyFences(Set<String> topics, Set<AclBinding> present, List<AclBinding> own, String linkPrincipal) {
         Acls here = new Acls(present);
         note(
-                "A copied DENY rejects writes here. If it is meant to fence only the source, run: ",
+                "A copied DENY rejects clients here. If it is meant to fence only the source, run: ",
                 "--remove",
                 AclPlan.possibleFences(topics, here, own));
         List<String> unwritable = topics.stream()

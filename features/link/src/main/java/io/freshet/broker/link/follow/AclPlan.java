@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Decides which differences from the source's ACLs are applied. Operators fence the source by revoking the permissions of clients that
@@ -51,14 +52,15 @@ record AclPlan(AclChange change, List<AclBinding> kept, List<AclBinding> withhel
                 only(missing, isWithheld));
     }
 
-    /** The copied DENYs that reject a producer. Each is an exception to a wider ALLOW, or a fence from before the first copy. */
+    /** The copied DENYs that reject a client. Each is an exception to a wider ALLOW, or a fence from before the first copy. */
     static List<AclBinding> possibleFences(Set<String> topics, Acls here, List<AclBinding> own) {
         return only(
                 own,
                 acl -> !Acls.isAllow(acl)
-                        && topics.contains(acl.pattern().name())
-                        && Acls.includes(acl, AclOperation.WRITE)
-                        && here.limitedBy(acl).anyMatch(Acls::allowsProducing));
+                        && concernsClients(acl)
+                        && (acl.pattern().resourceType() == ResourceType.GROUP
+                                || topics.contains(acl.pattern().name()))
+                        && limits(acl, here));
     }
 
     private static boolean concernsClients(AclBinding acl) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
+import org.apache.kafka.common.errors.RetriableException;
 
 /** One group's offsets in both clusters, and the commits that follow from them. Used by one {@link GroupPass}. */
 final class GroupOffsets {
@@ -96,10 +97,12 @@ final class GroupOffsets {
         problem = reason;
     }
 
-    /** A group that only runs here needs nothing from the source. */
-    void notConfigured(String reason) {
-        if (!sourceTopics.isEmpty()) {
-            problem = reason;
+    /** The link's user needs no permissions for a group that only runs here, and an old source has no group configurations. */
+    void notConfigured(FreshetException error) {
+        if (!sourceTopics.isEmpty() || error.getCause() instanceof RetriableException) {
+            problem =
+                    "Failed to copy the share group's configuration, which requires DescribeConfigs on the group at the source: "
+                            + error.getMessage();
         }
     }
 
@@ -116,10 +119,22 @@ final class GroupOffsets {
         }
     }
 
-    Map<TopicPartition, OffsetAndMetadata> movedIn(Set<String> topics) {
+    Map<TopicPartition, OffsetAndMetadata> outgoingIn(Set<String> topics) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>(moved);
         offsets.keySet().removeIf(partition -> !topics.contains(partition.topic()));
+        offsets.putAll(equalStartsIn(topics));
         return offsets;
+    }
+
+    /**
+     * A share group keeps acknowledgments beyond its start offset until that offset is written. Equal start offsets may therefore hide a
+     * reset in one cluster, whose records the other would skip.
+     */
+    private Map<TopicPartition, OffsetAndMetadata> equalStartsIn(Set<String> topics) {
+        Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>(group.isShare() ? source : Map.of());
+        starts.keySet().removeIf(partition -> !topics.contains(partition.topic()));
+        starts.entrySet().retainAll(local.entrySet());
+        return starts;
     }
 
     void returned(Map<TopicPartition, OffsetAndMetadata> offsets) {
@@ -128,9 +143,12 @@ final class GroupOffsets {
     }
 
     void notReturned(FreshetException error) {
-        problem = Groups.hasMembers(error)
-                ? "The source accepts its offsets only while it has no members there. Stop them."
-                : "Failed to write the offsets to the source, which requires Read on the group: " + error.getMessage();
+        if (!Groups.hasMembers(error)) {
+            problem = "Failed to write the offsets to the source, which requires Read on the group: "
+                    + error.getMessage();
+        } else if (!moved.isEmpty()) {
+            problem = "The source accepts its offsets only while it has no members there. Stop them.";
+        }
     }
 
     Map<TopicPartition, OffsetAndMetadata> changedBaselines() {

@@ -54,14 +54,14 @@ final class GroupPass {
     Map<Group, GroupOutcome> run(Map<Group, Set<String>> groups) {
         read(groups.keySet());
         BiFunction<Group, GroupOffsets, Map<TopicPartition, OffsetAndMetadata>> outgoing =
-                (group, offsets) -> offsets.movedIn(groups.getOrDefault(group, Set.of()));
+                (group, offsets) -> offsets.outgoingIn(groups.getOrDefault(group, Set.of()));
         requireSameTopics(outgoing);
         limitToFed();
         new ShareConfigs(context.broker(), source.admin(), local.admin())
                 .copy(
                         compared.keySet().stream().filter(Group::isShare).toList(),
-                        (group, problem) ->
-                                Objects.requireNonNull(compared.get(group)).notConfigured(problem));
+                        (group, e) ->
+                                Objects.requireNonNull(compared.get(group)).notConfigured(e));
         LocalCommits commits = new LocalCommits(context.broker(), local);
         commit(
                 (group, offsets) -> offsets.incoming,

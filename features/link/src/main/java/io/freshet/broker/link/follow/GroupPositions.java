@@ -250,6 +250,7 @@ final class GroupPositions {
         GroupOutcome outcome = compared.outcome;
         if (outcome.status() == GroupOutcome.Status.COMPARED
                 && !outcome.problem().isEmpty()) {
+            warn(compared, partition.topic(), false);
             throw new FreshetException(ErrorKind.UNAVAILABLE, outcome.problem());
         }
         ConfigResource group =
@@ -286,18 +287,25 @@ final class GroupPositions {
                 : hasOffset
                         && outcome.status() == GroupOutcome.Status.UNKNOWN
                         && topic.phase().isFed();
+        if (!(isDenied && isKnown)) {
+            warn(compared, topic.name(), isKnown);
+        }
+        return isKnown;
+    }
+
+    private void warn(Compared compared, String topic, boolean isKnown) {
+        GroupOutcome outcome = compared.outcome;
         long nowNs = broker.services().clock().nanoTime();
-        if (!(isDenied && isKnown) && nowNs - nextWarningNs >= 0) {
+        if (nowNs - nextWarningNs >= 0) {
             nextWarningNs = nowNs + WARNING_INTERVAL_NS;
             LOG.warn(
                     "Group {} {} in topic {} of link {}. If the source is gone, switch and finish the topic. {}",
                     outcome.group(),
                     isKnown ? "continues at this cluster's offsets" : "is waiting for its position",
-                    topic.name(),
-                    topic.link(),
+                    topic,
+                    compared.link.name(),
                     outcome.problem());
         }
-        return isKnown;
     }
 
     private boolean isSelected(Link link, Group group) {

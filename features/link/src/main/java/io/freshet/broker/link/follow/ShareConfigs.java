@@ -21,11 +21,9 @@ record ShareConfigs(FeatureContext broker, Admin source, Admin local) {
     private static final Set<String> KEYS = Set.of(RESET, "share.isolation.level");
 
     /** A value that is set in this cluster stays. */
-    void copy(List<Group> groups, BiConsumer<Group, String> onProblem) {
-        BiConsumer<ConfigResource, FreshetException> onFailure = (group, e) -> onProblem.accept(
-                new Group(group.name(), true),
-                "Failed to copy the share group's configuration, which requires DescribeConfigs on the group at the source: "
-                        + e.getMessage());
+    void copy(List<Group> groups, BiConsumer<Group, FreshetException> onProblem) {
+        BiConsumer<ConfigResource, FreshetException> onFailure =
+                (group, e) -> onProblem.accept(new Group(group.name(), true), e);
         var described = source.describeConfigs(
                 groups.stream()
                         .map(group -> new ConfigResource(ConfigResource.Type.GROUP, group.name()))

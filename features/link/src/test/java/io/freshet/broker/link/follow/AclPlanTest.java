@@ -3,6 +3,7 @@ package io.freshet.broker.link.follow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.broker.link.access.Acls;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -41,6 +42,17 @@ class AclPlanTest {
                         .change()
                         .missing())
                 .hasSameElementsAs(wanted);
+    }
+
+    @Test
+    void everyDenyOfAnEarlyFenceIsListed() {
+        List<AclBinding> all = acls(
+                "DENY bob DESCRIBE TOPIC a",
+                "DENY bob READ GROUP g",
+                "ALLOW bob WRITE TOPIC a",
+                "ALLOW bob READ GROUP g");
+
+        assertThat(AclPlan.possibleFences(Set.of("a"), new Acls(all), all)).isEqualTo(all.subList(0, 2));
     }
 
     /** From text such as {@code ALLOW bob READ TOPIC ord+}, where a plus marks a prefix. */
