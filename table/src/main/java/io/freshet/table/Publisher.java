@@ -27,6 +27,7 @@ import io.freshet.table.rows.RowLayout;
 import io.freshet.table.settings.RowSettings;
 import io.freshet.table.split.SplitRounds;
 import io.freshet.table.split.Writers;
+import io.freshet.table.topic.TimeOrderedLog;
 import io.freshet.table.topic.TopicLog;
 import io.freshet.table.topic.TopicLog.OffsetRange;
 import io.freshet.table.topic.TopicLog.TopicIdentity;
@@ -77,7 +78,7 @@ public final class Publisher {
             Clock clock,
             Randomness randomness) {
         this.table = table;
-        this.log = log;
+        this.log = TimeOrderedLog.of(table, log);
         this.settings = settings;
         this.clock = clock;
         this.randomness = randomness;
@@ -141,11 +142,15 @@ public final class Publisher {
                 }
                 long beganNanos = clock.nanoTime();
                 listener.entered(Stage.READING);
-                boolean maySplit = !screening.isOn() && !isStopped.getAsBoolean() && !isCaughtUp(targets);
+                boolean maySplit =
+                        !screening.isOn() && !log.isMerging() && !isStopped.getAsBoolean() && !isCaughtUp(targets);
                 Optional<Written> written =
                         maySplit ? splits.write(position.head(), from, ranges, isStopped) : Optional.empty();
+                Optional<FreshetException> blocker = Optional.empty();
                 if (written.isEmpty()) {
-                    written = soloRound(decoders, from).write(() -> isCaughtUp(targets), isStopped, listener);
+                    SoloRound solo = soloRound(decoders, from);
+                    written = solo.write(() -> isCaughtUp(targets), isStopped, listener);
+                    blocker = solo.round().blocker().or(log::blocker);
                 }
                 if (written.isEmpty()) {
                     continue;
@@ -160,7 +165,7 @@ public final class Publisher {
                 isDone = written.get().isLast() && next.isPresent();
                 position = next.isPresent() ? next.get() : stream.read();
                 settle(position);
-                Optional<FreshetException> blocker = log.blocker();
+
                 if (blocker.isPresent() && next.isPresent() && !isDone) {
                     throw blocker.get(); // after the commit, so that skipping the batch skips nothing else
                 }

@@ -79,6 +79,10 @@ record SoloRound(
                 return isLast;
             }
             boolean hasRecords = round.read(log, POLL);
+            if (round.blocker().isPresent()) {
+                round.settle(log);
+                return false;
+            }
             mustCatchUp = mustCatchUp && hasRecords && !screening.isPast(round.progress(log));
             if (!hasBegun && !round.progress(log).equals(from)) {
                 hasBegun = true;

@@ -10,12 +10,15 @@ import io.freshet.table.commit.PartitionProgress;
 import io.freshet.table.commit.StreamHead;
 import io.freshet.table.formats.Converted;
 import io.freshet.table.formats.Decoders;
+import io.freshet.table.formats.IdentityChange;
 import io.freshet.table.formats.RowConverter;
+import io.freshet.table.formats.SourceTables;
 import io.freshet.table.rows.LiveRows;
 import io.freshet.table.rows.Origin;
 import io.freshet.table.rows.PartitionRows;
 import io.freshet.table.rows.RowChange;
 import io.freshet.table.rows.RowKeys;
+import io.freshet.table.rows.RowLayout;
 import io.freshet.table.rows.Truncation;
 import io.freshet.table.settings.Envelope;
 import io.freshet.table.settings.RowSettings;
@@ -28,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,6 +51,7 @@ final class UpsertCheck {
     private static final String PLACEHOLDER = "__debezium_unavailable_value";
     private static final ByteBuffer PLACEHOLDER_BYTES = ByteBuffer.wrap(PLACEHOLDER.getBytes(StandardCharsets.UTF_8));
     private static final int MAX_KEYS_IN_MEMORY = 200_000;
+    private static final int MAX_KEY_FIELD_SETS = 5;
     private static final int SHOWN_KEY_CHARS = 100;
     private static final List<Kind> KINDS = List.of(Kind.values());
 
@@ -67,6 +72,11 @@ final class UpsertCheck {
     private final KeyFinding outdated =
             new KeyFinding("keys have an outdated row or a row that should have been deleted");
     private final KeyFinding foreign = new KeyFinding("rows have keys that are not in the topic");
+
+    /** How many rows have each set of fields in their record key. */
+    private final Map<String, Long> keyFields = new TreeMap<>();
+
+    private boolean hasBlocker;
     private long truncated;
 
     /** What is known about a key: a row of the table, or what a record demands. */
@@ -97,8 +107,10 @@ final class UpsertCheck {
             Kind kind = KINDS.get(entry.kind());
             Origin origin = entry.origin();
             if (kind != Kind.ROW) {
-                record = origin;
-                demand = kind == Kind.UNKNOWN && demand == Kind.WRITTEN ? Kind.WRITTEN : kind;
+                if (record == null || !origin.isSupersededBy(record)) {
+                    record = origin;
+                    demand = kind == Kind.UNKNOWN && demand == Kind.WRITTEN ? Kind.WRITTEN : kind;
+                }
                 return;
             }
             rows++;
@@ -139,7 +151,13 @@ final class UpsertCheck {
     }
 
     private void readRows(KeyGroups groups) {
-        boolean isDebezium = RowSettings.of(PublishSettings.of(table)).envelope() != Envelope.none;
+
+        Envelope envelope = RowSettings.of(PublishSettings.of(table)).envelope();
+        boolean isDebezium = envelope != Envelope.none;
+        boolean hasPrimaryKey = isDebezium
+                && envelope != Envelope.connect
+                && keys.isOfRecord(RowLayout.of(table))
+                && !new SourceTables(table).haveDifferentKeys();
         AtomicLong placeholders = new AtomicLong();
         AtomicLong unstamped = new AtomicLong();
         LiveRows.read(table, row -> {
@@ -148,12 +166,29 @@ final class UpsertCheck {
                 doubled.add("null", Origin.of(row));
             } else {
                 groups.add(entry(key, Kind.ROW, Origin.of(row)));
+                if (hasPrimaryKey && key.get(0) instanceof Map<?, ?> fields && keyFields.size() < MAX_KEY_FIELD_SETS) {
+                    keyFields.merge(names(fields.keySet()), 1L, Long::sum);
+                }
                 unstamped.addAndGet(keys.isStamped(row, key) ? 0 : 1);
             }
             placeholders.addAndGet(isDebezium && hasPlaceholder(row) ? 1 : 0);
         });
         add(unstamped.get(), "rows have a " + RowKeys.TEXT + " that does not match their key");
         add(placeholders.get(), "rows contain Debezium's placeholder " + PLACEHOLDER + " instead of a value");
+        if (keyFields.size() > 1) {
+            findings.add("The rows have keys with different fields: " + keyFields
+                    + ". If the source table's key has changed, replaced and deleted rows remain. To "
+                    + IdentityChange.startOver(head.topic()));
+        }
+    }
+
+    private String names(Set<?> ids) {
+        return ids.stream()
+                .map(id -> id instanceof Integer known
+                        ? String.valueOf(table.schema().findColumnName(known))
+                        : "")
+                .sorted()
+                .collect(Collectors.joining(", ", "(", ")"));
     }
 
     /** A long key is replaced by its start and a hash. */
@@ -202,6 +237,13 @@ final class UpsertCheck {
                 if (record.offset() < next(record.partition())) {
                     compared.merge(record.partition(), 1L, Long::sum);
                     PartitionRows unfit = letters.getOrDefault(record.partition(), new PartitionRows());
+                    if (converted.isBlocking()
+                            && !hasBlocker
+                            && progress(record.partition()).skipped() == 0) {
+                        hasBlocker = true;
+                        findings.add("The record at offset " + record.offset() + " in partition " + record.partition()
+                                + " conflicts with other rows. " + converted.reason());
+                    }
                     // An earlier release made a dead letter of a TRUNCATE, and kept the rows.
                     if (change instanceof RowChange.Truncate
                             || (change != null && !unfit.offsets().contains(record.offset()))) {
@@ -262,7 +304,8 @@ final class UpsertCheck {
             if (key.demand == Kind.WRITTEN && !isTruncated(wanted)) {
                 missing.add(name, wanted);
             }
-        } else if (key.demand == Kind.DELETED
+        } else if ((key.demand == Kind.DELETED && !wanted.isSupersededBy(found))
+                || found.isSupersededBy(wanted)
                 || (wanted.partition() == found.partition() && wanted.offset() != found.offset())) {
             outdated.add(name, wanted);
         }

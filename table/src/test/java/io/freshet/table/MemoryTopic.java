@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
@@ -179,6 +180,18 @@ final class MemoryTopic {
                             .map(ConsumerRecord::offset)
                             .orElse(from.end)));
             return ends;
+        }
+
+        @Override
+        public Map<Integer, OffsetAndTimestamp> firstAt(Set<Integer> wanted, long timestampMs) {
+            Map<Integer, OffsetAndTimestamp> found = new HashMap<>();
+            offsetsAt(timestampMs).forEach((partition, offset) -> {
+                ConsumerRecord<?, ?> first = partition(partition).records.get(offset);
+                if (first != null && wanted.contains(partition)) {
+                    found.put(partition, new OffsetAndTimestamp(offset, first.timestamp()));
+                }
+            });
+            return found;
         }
 
         @Override

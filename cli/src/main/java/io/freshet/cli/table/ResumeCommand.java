@@ -29,10 +29,13 @@ final class ResumeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (TopicTables tables = new TopicTables(topic.settings())) {
-            String before = tables.get(topic.topic).settings().getOrDefault(TableKeys.PAUSE, "");
+            Map<String, String> settings = tables.get(topic.topic).settings();
+            String before = settings.getOrDefault(TableKeys.PAUSE, "");
             if (before.isBlank()) {
+                // Any change of its settings retries a table that has paused itself, and an empty value is no pause.
+                tables.set(topic.topic, TableKeys.PAUSE, settings.containsKey(TableKeys.PAUSE) ? null : "");
                 print.text(
-                        "The table of %s was not paused by an operator; see freshet table info for its status",
+                        "The table of %s was not paused by an operator; see freshet table info for its status. If an error has paused it, it is retried now",
                         topic.topic);
             } else {
                 tables.set(topic.topic, TableKeys.PAUSE, null);

@@ -38,6 +38,12 @@ final class SeekCommand implements Callable<Integer> {
                             + " earliest or latest.")
     String to;
 
+    @Option(
+            names = "--discard-rows",
+            description =
+                    "Delete all rows and dead letters, and start over at the target, as after a change of the source table's key.")
+    boolean discardsRows;
+
     @Option(names = "--dry-run", description = "Show the effect without changing anything.")
     boolean isDryRun;
 
@@ -48,24 +54,36 @@ final class SeekCommand implements Callable<Integer> {
     public Integer call() {
         LogPoint point = LogPoint.parse(to);
         try (TopicRepair table = repair.open()) {
-            Map<Integer, Seek.Step> steps = table.seek(point, isDryRun);
-            if (steps.isEmpty()) {
+            Map<Integer, Seek.Step> steps =
+                    discardsRows ? table.startOver(point, isDryRun) : table.seek(point, isDryRun);
+            if (discardsRows) {
+                print.text(
+                        "All rows and dead letters of %s are deleted; freshet table rollback restores them",
+                        table.name());
+                steps.forEach((partition, step) ->
+                        print.text("Partition %d: starts over at offset %d", partition, step.to()));
+            } else if (steps.isEmpty()) {
                 print.text("%s is already at these offsets", table.name());
+            } else {
+                steps.forEach(this::describe);
             }
-            steps.forEach((partition, step) -> print.text(
-                    step.to() > step.from()
-                            ? "Partition %d: from offset %d forward to %d; %d offsets are skipped"
-                            : "Partition %d: from offset %d back to %d; %d rows and dead letters are deleted and"
-                                    + " published again",
-                    partition,
-                    step.from(),
-                    step.to(),
-                    step.to() > step.from() ? step.skipped() : step.again()));
             if (isDryRun && !steps.isEmpty()) {
                 print.text("Nothing was changed. Omit --dry-run to apply the change");
             }
             print.json(steps);
         }
         return 0;
+    }
+
+    private void describe(int partition, Seek.Step step) {
+        print.text(
+                step.to() > step.from()
+                        ? "Partition %d: from offset %d forward to %d; %d offsets are skipped"
+                        : "Partition %d: from offset %d back to %d; %d rows and dead letters are deleted and"
+                                + " published again",
+                partition,
+                step.from(),
+                step.to(),
+                step.to() > step.from() ? step.skipped() : step.again());
     }
 }

@@ -121,6 +121,13 @@ public final class TopicRepair implements AutoCloseable {
         }
     }
 
+    /** See {@link Seek#startOver}. */
+    Map<Integer, Seek.Step> startOver(LogPoint point, boolean isDryRun) {
+        try (TopicLog log = ConsumerLog.open(settings.topic(), client)) {
+            return Warehouse.changing(() -> repair.seek().startOver(log, point, isDryRun));
+        }
+    }
+
     @Override
     public void close() {
         warehouse.close();

@@ -59,6 +59,11 @@ public final class Round {
     private final Supplier<Trial> trials;
     private @Nullable Trial trial;
     private @Nullable LetterFile letters;
+    private @Nullable FreshetException blocker;
+
+    /** By partition, the first record that was left out because of the blocker. */
+    private final Map<Integer, Long> unread = new HashMap<>();
+
     private String firstReason = "";
     private final SeenSchemas seenSchemas;
     private long oldestTimestampMs = Long.MAX_VALUE;
@@ -119,7 +124,7 @@ public final class Round {
             if (part.reason().isEmpty()) {
                 convert(part.records());
             } else {
-                addUnfit(part.records().get(0), part.reason());
+                add(new Converted(part.records().get(0), null, null, part.reason(), false));
             }
         }
     }
@@ -148,6 +153,9 @@ public final class Round {
         int count = 0;
         try {
             for (Converted converted : batch.convert(records)) {
+                if (converted.isBlocking() || batch.changesProperties()) {
+                    return Optional.of(new Rest(records.subList(count, records.size()), true));
+                }
                 if (isUpsert && converted.dependsOnOtherPartitions()) {
                     return Optional.of(new Rest(records.subList(count, records.size()), false));
                 }
@@ -162,7 +170,16 @@ public final class Round {
 
     private void add(Converted converted) {
         Count count = countOf(converted.record());
-        if (skipsTombstones && converted.record().value() == null) {
+        ConsumerRecord<?, ?> record = converted.record();
+        if (blocker == null && converted.isBlocking()) {
+            blocker = new FreshetException(
+                    ErrorKind.INVALID,
+                    "Publishing stopped before offset " + record.offset() + " in partition " + record.partition() + ". "
+                            + converted.reason());
+        }
+        if (blocker != null) {
+            unread.putIfAbsent(record.partition(), record.offset());
+        } else if (skipsTombstones && converted.record().value() == null) {
             count.skipped++;
         } else if (converted.isFitting()) {
             count.digest += batch.add(converted);
@@ -221,7 +238,7 @@ public final class Round {
                 ranges.putAll(log.ranges());
             }
             OffsetRange range = ranges.get(partition);
-            return range != null && log.position(partition) >= range.end();
+            return range != null && position(log, partition) >= range.end();
         });
     }
 
@@ -234,6 +251,15 @@ public final class Round {
         });
     }
 
+    /** Why nothing more can be added. The records before the cause can be committed. */
+    public Optional<FreshetException> blocker() {
+        return Optional.ofNullable(blocker);
+    }
+
+    private long position(TopicLog log, int partition) {
+        return unread.getOrDefault(partition, log.position(partition));
+    }
+
     /** Progress up to where {@code log} is. */
     public Map<Integer, PartitionProgress> progress(TopicLog log) {
         Map<Integer, PartitionProgress> to = new HashMap<>();
@@ -241,7 +267,7 @@ public final class Round {
             Count count = counts.getOrDefault(partition, new Count());
             to.put(
                     partition,
-                    before.plus(log.position(partition), count.rows, count.digest)
+                    before.plus(position(log, partition), count.rows, count.digest)
                             .plusUnfit(count.deadLetters, count.deadLetterDigest, count.skipped));
         });
         return to;

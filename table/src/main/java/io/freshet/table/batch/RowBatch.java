@@ -9,6 +9,7 @@ import io.freshet.table.formats.Converted;
 import io.freshet.table.formats.Decoders;
 import io.freshet.table.formats.RowConverter;
 import io.freshet.table.rows.FileShape;
+import io.freshet.table.rows.HeapSize;
 import io.freshet.table.rows.KeyColumns;
 import io.freshet.table.rows.MovedRows;
 import io.freshet.table.rows.RowChange;
@@ -30,14 +31,10 @@ import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.Record;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /** Makes rows of records and writes them to files. Used by one thread, for one commit. */
 public final class RowBatch {
-
-    /** The objects of one header in a row. */
-    private static final long HEADER_BYTES = 128;
 
     private final String commitId;
     private final Table committed;
@@ -108,7 +105,7 @@ public final class RowBatch {
     public long add(Converted converted) {
         Record row = converted.row();
         if (!isUpsert) {
-            return row == null ? 0 : rows.add(table.table(), shape, row, sizeBytes(converted.record()));
+            return row == null ? 0 : rows.add(table.table(), shape, row, HeapSize.ofRecord(converted.record()));
         }
         long count = applied.merge(converted.record().partition(), 1L, Long::sum);
         RowChange change = converted.change();
@@ -124,13 +121,8 @@ public final class RowBatch {
         return 0;
     }
 
-    private static long sizeBytes(ConsumerRecord<?, ?> record) {
-        long bytes = (long) Math.max(0, record.serializedKeySize()) + Math.max(0, record.serializedValueSize());
-        for (Header header : record.headers()) {
-            byte[] value = header.value();
-            bytes += HEADER_BYTES + header.key().length() + (value == null ? 0 : value.length);
-        }
-        return bytes;
+    boolean changesProperties() {
+        return !converter.properties().isEmpty();
     }
 
     int expectedFiles() {
@@ -175,14 +167,17 @@ public final class RowBatch {
             return UpsertEffects.NONE;
         }
         String text = truncation.map(Truncation::text).orElse("");
-        boolean isSame = text.equals(committed.properties().getOrDefault(Truncation.PROPERTY, ""));
+        Map<String, String> properties = new HashMap<>(converter.properties());
+        if (!text.equals(committed.properties().getOrDefault(Truncation.PROPERTY, ""))) {
+            properties.put(Truncation.PROPERTY, text);
+        }
         return new UpsertEffects(
                 upserts.truncate().isPresent(),
                 upsertFiles
                         .movedRows()
                         .map(location -> Map.of(MovedRows.SUMMARY, location))
                         .orElse(Map.of()),
-                isSame ? Map.of() : Map.of(Truncation.PROPERTY, text));
+                properties);
     }
 
     /** The columns that the files need. */

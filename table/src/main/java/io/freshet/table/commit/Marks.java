@@ -54,6 +54,9 @@ public final class Marks {
         }
         NavigableMap<Long, PartitionProgress> marks =
                 byPartition.computeIfAbsent(partition, ignored -> new TreeMap<>());
+        if (!marks.isEmpty() && now.start() < marks.firstKey()) {
+            return; // the table has started over since
+        }
         marks.putIfAbsent(now.next(), now);
         marks.putIfAbsent(now.start(), PartitionProgress.at(now.start()));
     }

@@ -13,8 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param isKeyChange whether this is the insert of a row whose key has changed. Then {@code before} has only the old key, under which
  *     the unchanged values are stored, and a separate event deletes that key
  * @param position in the log of the source database, which orders changes across partitions; or {@link #NO_POSITION}
+ * @param source the name of the source table; empty if the event lacks it, and null if the value is not from Debezium
  */
-public record Change(Kind kind, @Nullable Object before, Set<String> unchanged, boolean isKeyChange, long position) {
+public record Change(
+        Kind kind,
+        @Nullable Object before,
+        Set<String> unchanged,
+        boolean isKeyChange,
+        long position,
+        @Nullable String source) {
     public static final long NO_POSITION = -1;
 
     /** An ordinary value. */
@@ -23,11 +30,11 @@ public record Change(Kind kind, @Nullable Object before, Set<String> unchanged, 
     public static final Change DELETE = new Change(Kind.DELETE, null, Set.of());
 
     public Change(Kind kind, @Nullable Object before, Set<String> unchanged) {
-        this(kind, before, unchanged, false, NO_POSITION);
+        this(kind, before, unchanged, false, NO_POSITION, null);
     }
 
-    Change at(long sourcePosition) {
-        return new Change(kind, before, unchanged, isKeyChange, sourcePosition);
+    Change from(String sourceTable, long sourcePosition) {
+        return new Change(kind, before, unchanged, isKeyChange, sourcePosition, sourceTable);
     }
 
     /** The kinds of changes. */

@@ -12,12 +12,22 @@ import org.jspecify.annotations.Nullable;
  * @param row null if the record does not fit, or writes no row
  * @param change what it does to an upsert table; null in an append-only table, or if it changes nothing
  * @param reason why it does not fit; otherwise empty
+ * @param isBlocking whether publishing must stop before it, for {@code reason}
  */
 public record Converted(
         ConsumerRecord<byte @Nullable [], byte @Nullable []> record,
         @Nullable Record row,
         @Nullable RowChange change,
-        String reason) {
+        String reason,
+        boolean isBlocking) {
+    Converted(
+            ConsumerRecord<byte @Nullable [], byte @Nullable []> record,
+            @Nullable Record row,
+            @Nullable RowChange change,
+            String reason) {
+        this(record, row, change, reason, false);
+    }
+
     public boolean isFitting() {
         return reason.isEmpty();
     }

@@ -82,8 +82,8 @@ final class DebeziumDecoder implements Decoder {
             return history(event, operation, decoded.isOpen(), headers);
         }
         Decoded row = change(event, operation, decoded.isOpen(), headers);
-        long position = new DebeziumSource(event.struct("source")).position();
-        return new Decoded(row.value(), row.schema(), row.isOpen(), row.change().at(position));
+        DebeziumSource source = new DebeziumSource(event.struct("source"));
+        return row.from(source.table(), source.position());
     }
 
     @Override

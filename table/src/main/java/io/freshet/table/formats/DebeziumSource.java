@@ -5,12 +5,16 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** The field {@code source} of a change event. In Protobuf, 0 and the empty string stand for null. */
 record DebeziumSource(DebeziumFields fields) {
     /** A binary log file of MySQL is far smaller than 2^40 bytes, and its number is far below 2^23. */
     private static final int BINLOG_POSITION_BITS = 40;
+
+    private static final List<String> NAME_FIELDS = List.of("name", "db", "schema", "table");
 
     /** When the database made the change. Older versions of Debezium report only milliseconds. */
     @Nullable
@@ -21,6 +25,17 @@ record DebeziumSource(DebeziumFields fields) {
         return fields.get("ts_ms") instanceof Long millis && millis != 0
                 ? Instant.ofEpochMilli(millis).atOffset(ZoneOffset.UTC)
                 : null;
+    }
+
+    /** The qualified name of the table. It starts with the connector's {@code topic.prefix}, which distinguishes servers. */
+    String table() {
+        StringJoiner name = new StringJoiner(".");
+        for (String field : NAME_FIELDS) {
+            if (fields.get(field) instanceof String part && !part.isEmpty()) {
+                name.add(part);
+            }
+        }
+        return name.toString();
     }
 
     /** The position in the log of PostgreSQL, MySQL, MariaDB or Oracle, whose connectors report TRUNCATE. */

@@ -56,9 +56,10 @@ final class DebeziumUnwrappedDecoder implements Decoder {
                     decoded.isOpen(),
                     Change.WRITE);
         }
-        return "d".equals(operation) || "true".equalsIgnoreCase(String.valueOf(row.get("__deleted")))
+        Decoded change = "d".equals(operation) || "true".equalsIgnoreCase(String.valueOf(row.get("__deleted")))
                 ? new Decoded(values, schema, decoded.isOpen(), Change.DELETE)
                 : updates.write(row, decoded.isOpen(), operation, null, headers);
+        return change.from("", Change.NO_POSITION);
     }
 
     @Override

@@ -52,7 +52,7 @@ final class DebeziumUpdates {
         Header oldKey = unchanged.isEmpty() ? null : headers.lastHeader(OLD_KEY);
         Change change = oldKey == null || oldKey.value() == null
                 ? new Change(Change.Kind.WRITE, before, unchanged)
-                : new Change(Change.Kind.WRITE, oldKey(oldKey.value(), row), unchanged, true, Change.NO_POSITION);
+                : new Change(Change.Kind.WRITE, oldKey(oldKey.value(), row), unchanged, true, Change.NO_POSITION, null);
         return new Decoded(DebeziumPlaceholders.without(row.values(), unchanged), row.schema(), isOpen, change);
     }
 

@@ -20,4 +20,8 @@ public record Decoded(@Nullable Object value, @Nullable ValueSchema schema, bool
     static Decoded withoutSchema(@Nullable Object value) {
         return new Decoded(value, null, true, Change.WRITE);
     }
+
+    Decoded from(String sourceTable, long position) {
+        return new Decoded(value, schema, isOpen, change.from(sourceTable, position));
+    }
 }

@@ -4,6 +4,7 @@ package io.freshet.table.formats;
 import io.freshet.table.columns.Columns;
 import io.freshet.table.columns.GrowingTable;
 import io.freshet.table.columns.OtherNames;
+import io.freshet.table.columns.RowFiller;
 import io.freshet.table.columns.Unfit;
 import io.freshet.table.columns.ValueSchema;
 import io.freshet.table.rows.Origin;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.data.Record;
@@ -37,6 +39,8 @@ final class KeyedRecords {
     static final String OLD_KEY = "__debezium.oldkey";
     private static final String DELETED = "__deleted";
 
+    final SourceTables sources;
+    private final boolean isKeyedByRecord;
     private final GrowingTable table;
     private final boolean isDebezium;
     private final boolean keepsPositions;
@@ -52,6 +56,8 @@ final class KeyedRecords {
         this.keepsPositions = keepsPositions;
         layout = RowLayout.of(table.table());
         keys = RowKeys.of(table.table(), layout);
+        sources = new SourceTables(table.table());
+        isKeyedByRecord = keys.names().stream().anyMatch(layout::isKey);
     }
 
     /** The latest delete that is the first half of a key change. */
@@ -91,17 +97,51 @@ final class KeyedRecords {
 
     private void use(RowLayout current) {
         if (current != layout) {
+            requireSameColumns(current);
             layout = current;
             keys = RowKeys.of(table.table(), current);
             columnsOfFields.clear();
         }
     }
 
+    /** After another engine has renamed or dropped a key column, its field would get a new column, in which all earlier rows are null. */
+    private void requireSameColumns(RowLayout current) {
+        for (String name : current.schema().idToName().values()) {
+            if (table.schema().findField(name) != null
+                    || keys.names().stream().noneMatch(key -> RowFiller.isWithin(name, key))) {
+                continue;
+            }
+            for (Schema earlier : table.table().schemas().values()) {
+                NestedField old = earlier.schemaId() < table.schema().schemaId() ? earlier.findField(name) : null;
+                if (old == null
+                        || old.fieldId() == current.schema().findField(name).fieldId()
+                        || current.columns()
+                                .names()
+                                .byColumn()
+                                .getOrDefault(old.fieldId(), Set.of())
+                                .contains(old.name())) {
+                    continue; // the records themselves have renamed it
+                }
+                String now = table.schema().findColumnName(old.fieldId());
+                if (now != null) {
+                    throw new IdentityChange("The key column " + name + " was renamed to " + now
+                            + ". Rename it back, and run freshet table resume");
+                } else if (!isEmpty()) {
+                    throw new IdentityChange(
+                            "The key column " + name + " was dropped. To " + IdentityChange.startOver("TOPIC"));
+                }
+            }
+        }
+    }
+
+    private boolean isEmpty() {
+        Snapshot current = table.table().currentSnapshot();
+        return current == null || "0".equals(current.summary().get(SnapshotSummary.TOTAL_DATA_FILES_PROP));
+    }
+
     /** All rows must have the text. An earlier release may still write to a V1 table, but never a row with a nested key. */
     private boolean mayAddText() {
-        Snapshot current = table.table().currentSnapshot();
-        boolean isEmpty = current == null || "0".equals(current.summary().get(SnapshotSummary.TOTAL_DATA_FILES_PROP));
-        return isEmpty && (TypeMapping.of(table.table()) != TypeMapping.V1 || keys.isNested());
+        return isEmpty() && (TypeMapping.of(table.table()) != TypeMapping.V1 || keys.isNested());
     }
 
     private static NestedField withPosition(NestedField column) {
@@ -124,7 +164,7 @@ final class KeyedRecords {
         Change change = value == null ? Change.DELETE : value.change();
         Origin origin = new Origin(record.partition(), record.offset(), record.timestamp(), change.position());
         Object fields = value == null ? null : value.value();
-        return switch (change.kind()) {
+        Converted converted = switch (change.kind()) {
             case NONE -> new Converted(record, null, null, "");
             case TRUNCATE -> new Converted(record, null, new RowChange.Truncate(origin), "");
             case DELETE -> new Converted(record, null, delete(record, origin, key, fields), "");
@@ -136,6 +176,12 @@ final class KeyedRecords {
                 yield new Converted(record, row, write, "");
             }
         };
+        if (change.kind() == Change.Kind.TRUNCATE) {
+            sources.requireOnly(record, change);
+        } else if (converted.change() != null) {
+            sources.add(record, change, isKeyedByRecord ? key : null);
+        }
+        return converted;
     }
 
     private @Nullable RowChange delete(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.iceberg.data.Record;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -64,6 +65,11 @@ public final class RowConverter {
             @Nullable Decoded key,
             @Nullable Decoded value,
             String reason) {}
+
+    /** The table properties that the records so far have changed. */
+    public Map<String, String> properties() {
+        return keyed == null ? Map.of() : keyed.sources.changes();
+    }
 
     /** The layout of the rows of the latest slice. */
     public RowLayout layout() {
@@ -174,6 +180,8 @@ public final class RowConverter {
         try {
             Decoded value = columns.placed(draft.value());
             return columns.fit(draft.key(), value, layout -> fit(layout, draft, value));
+        } catch (IdentityChange e) {
+            return new Converted(draft.record(), null, null, String.valueOf(e.getMessage()), true);
         } catch (RuntimeException | StackOverflowError e) {
             return new Converted(draft.record(), null, null, reasonOf(e));
         }

@@ -28,6 +28,7 @@ import io.freshet.table.settings.BadRecords;
 import io.freshet.table.settings.Envelope;
 import io.freshet.table.settings.RowSettings;
 import io.freshet.table.settings.TableMode;
+import io.freshet.table.topic.TimeOrderedLog;
 import io.freshet.table.topic.TopicLog;
 import java.util.HashMap;
 import java.util.List;
@@ -299,7 +300,7 @@ public final class Rewrite {
                             + ", not to " + log.identity().name() + " with ID "
                             + log.identity().id());
         }
-        return new PublishedLog(log, head.partitions());
+        return new PublishedLog(TimeOrderedLog.of(table, log), head.partitions());
     }
 
     private List<ColumnChange> changes(ColumnSurvey survey, StreamHead head) {

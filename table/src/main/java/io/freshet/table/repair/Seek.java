@@ -4,28 +4,37 @@ package io.freshet.table.repair;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
+import io.freshet.table.catalog.TopicBinding;
+import io.freshet.table.commit.Claim;
 import io.freshet.table.commit.Correction;
 import io.freshet.table.commit.Marks;
 import io.freshet.table.commit.PartitionProgress;
 import io.freshet.table.commit.ProgressChange;
+import io.freshet.table.commit.RewriteCommit;
+import io.freshet.table.commit.StreamHead;
 import io.freshet.table.commit.TableChange;
 import io.freshet.table.commit.TablePosition;
+import io.freshet.table.formats.SourceTables;
 import io.freshet.table.letters.DeadLetters;
 import io.freshet.table.letters.LetterFilter;
 import io.freshet.table.letters.LetterTable;
 import io.freshet.table.rows.KeyColumns;
 import io.freshet.table.rows.RowPlace;
 import io.freshet.table.rows.RowRemoval;
+import io.freshet.table.rows.Truncation;
 import io.freshet.table.topic.TopicLog;
 import io.freshet.table.topic.TopicLog.OffsetRange;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
 
 /**
  * Says from where publishing goes on. Ahead: what lies between is left out and counted as skipped. Back: rows and dead letters from there
@@ -143,10 +152,60 @@ public final class Seek {
                 return steps;
             }
         }
-        throw new FreshetException(
+        throw busy();
+    }
+
+    private FreshetException busy() {
+        return new FreshetException(
                 ErrorKind.UNAVAILABLE,
                 "Records are being published continuously; pause " + table.name()
                         + " with freshet table pause and retry");
+    }
+
+    /** Deletes all rows and dead letters, and forgets their source tables. The table then begins at {@code point}, like a new one. */
+    public Map<Integer, Step> startOver(TopicLog log, LogPoint point, boolean isDryRun) {
+        TablePosition position = corrector.begin();
+        corrector.requireSameTopic(log, position);
+        StreamHead head = position.head().orElseThrow();
+        Map<Integer, Long> starts = new HashMap<>(point.in(log, log.ranges()));
+        head.partitions().forEach((partition, now) -> starts.putIfAbsent(partition, now.next()));
+        Map<Integer, Step> steps = new TreeMap<>();
+        Map<Integer, PartitionProgress> after = new HashMap<>();
+        starts.forEach((partition, start) -> {
+            PartitionProgress now = head.partitions().getOrDefault(partition, PartitionProgress.at(0));
+            steps.put(partition, new Step(now.next(), start, Math.max(0, start - now.next()), 0));
+            after.put(
+                    partition,
+                    PartitionProgress.at(start)
+                            .plus(new ProgressChange(0, 0, 0, 0, 0, 0, now.withdrawn() + now.deadLetters())));
+        });
+        if (isDryRun) {
+            return steps;
+        }
+        Claim claim = Claim.take(table, randomness.nextUuid().toString());
+        try {
+            TableMetadata planned = TopicBinding.metadata(table);
+            TableMetadata empty = TableMetadata.buildFrom(planned)
+                    .removeProperties(Set.of(SourceTables.PROPERTY, Truncation.PROPERTY))
+                    .build();
+            StreamHead to = new StreamHead(
+                    head.topic(),
+                    head.topicId(),
+                    head.epoch(),
+                    head.writer(),
+                    claim.id(),
+                    after,
+                    Optional.empty(),
+                    withdraw(place -> true, claim.id()));
+            // As a rewrite, because its rollback restores the properties.
+            if (!new RewriteCommit(planned, empty, List.of(), claim).commit(table, position, to)) {
+                throw busy();
+            }
+            corrector.settleSoon(new TablePosition(Optional.of(to), null));
+            return steps;
+        } finally {
+            Leftovers.clear(table, letters.table(), claim);
+        }
     }
 
     private boolean commit(TablePosition position, Map<Integer, Step> steps, String commitId, int attempt) {
@@ -178,7 +237,7 @@ public final class Seek {
             if (!removesAll) {
                 removal.run(lowest, Long.MAX_VALUE, place -> isAfter(corrected, place), (place, digest) -> {});
             }
-            withdrawn = withdraw(corrected, filesId);
+            withdrawn = withdraw(place -> isAfter(corrected, place), filesId);
         }
         TableChange change = TableChange.correcting(
                 Optional.empty(),
@@ -193,12 +252,12 @@ public final class Seek {
         return range != null && place.offset() >= range.from();
     }
 
-    private Optional<String> withdraw(Map<Integer, Correction.Range> corrected, String filesId) {
+    private Optional<String> withdraw(Predicate<RowPlace> isGone, String filesId) {
         Set<RowPlace> gone = new HashSet<>();
         letters.table().ifPresent(found -> {
             found.refresh();
             LetterFilter.ALL.read(found, "", letter -> {
-                if (isAfter(corrected, letter.place())) {
+                if (isGone.test(letter.place())) {
                     gone.add(letter.place());
                 }
             });

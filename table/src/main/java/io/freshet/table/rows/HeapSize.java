@@ -5,12 +5,17 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Map;
 import org.apache.iceberg.StructLike;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap that a row or a value takes. The size of its record is no guide: a sparse row has a slot for every column. */
 public final class HeapSize {
     private static final long OBJECT_BYTES = 48;
     private static final long SLOT_BYTES = 8;
+
+    /** The objects of one header. */
+    private static final long HEADER_BYTES = 128;
 
     private HeapSize() {}
 
@@ -37,6 +42,16 @@ public final class HeapSize {
             }
         } else if (value instanceof Map<?, ?> map) {
             bytes += map.size() * OBJECT_BYTES + of(map.keySet()) + of(map.values());
+        }
+        return bytes;
+    }
+
+    /** The key, the value and the headers of a record. */
+    public static long ofRecord(ConsumerRecord<?, ?> record) {
+        long bytes = (long) Math.max(0, record.serializedKeySize()) + Math.max(0, record.serializedValueSize());
+        for (Header header : record.headers()) {
+            byte[] value = header.value();
+            bytes += HEADER_BYTES + header.key().length() + (value == null ? 0 : value.length);
         }
         return bytes;
     }

@@ -53,4 +53,9 @@ public record Origin(int partition, long offset, long timestampMs, long position
         }
         return hasTimes && timestampMs < other.timestampMs;
     }
+
+    /** Whether {@code other}, which was read earlier, is a later change from another partition. */
+    public boolean isSupersededBy(Origin other) {
+        return partition != other.partition && isBefore(other);
+    }
 }

@@ -143,7 +143,11 @@ public final class Upserts {
     }
 
     private @Nullable RowVersion put(List<Object> key, RowVersion version) {
-        RowVersion before = latest.put(key, version);
+        RowVersion before = latest.get(key);
+        if (before != null && version.origin().isSupersededBy(before.origin())) {
+            return before;
+        }
+        latest.put(key, version);
         if (version.isDeleted()) {
             firstArrivals.remove(key);
         }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
@@ -187,15 +189,21 @@ public final class ConsumerLog implements TopicLog {
 
     @Override
     public Map<Integer, Long> offsetsAt(long timestampMs) {
-        Map<Integer, OffsetRange> ranges = ranges();
+        Map<Integer, Long> found = new HashMap<>();
+        ranges().forEach((partition, range) -> found.put(partition, range.end()));
+        firstAt(found.keySet(), timestampMs).forEach((partition, first) -> found.put(partition, first.offset()));
+        return found;
+    }
+
+    @Override
+    public Map<Integer, OffsetAndTimestamp> firstAt(Set<Integer> partitions, long timestampMs) {
         Map<TopicPartition, Long> wanted = new HashMap<>();
-        ranges.keySet().forEach(partition -> wanted.put(new TopicPartition(topic, partition), timestampMs));
+        partitions.forEach(partition -> wanted.put(new TopicPartition(topic, partition), timestampMs));
         try {
-            Map<Integer, Long> found = new HashMap<>();
-            ranges.forEach((partition, range) -> found.put(partition, range.end()));
+            Map<Integer, OffsetAndTimestamp> found = new HashMap<>();
             consumer.offsetsForTimes(wanted).forEach((partition, first) -> {
                 if (first != null) {
-                    found.put(partition.partition(), first.offset());
+                    found.put(partition.partition(), first);
                 }
             });
             return found;

@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /** The committed records of one topic. Used by one thread; errors are FreshetExceptions. */
@@ -28,6 +30,16 @@ public interface TopicLog extends AutoCloseable {
 
     /** The offsets of the first records with this time stamp or a later one; the end of a partition that has none. */
     Map<Integer, Long> offsetsAt(long timestampMs);
+
+    /** The first record with this timestamp or a later one, of each partition that has one. */
+    default Map<Integer, OffsetAndTimestamp> firstAt(Set<Integer> partitions, long timestampMs) {
+        return Map.of();
+    }
+
+    /** Whether the records after the latest {@link #seek} must be read in the order of {@link #poll}, and so by one writer. */
+    default boolean isMerging() {
+        return false;
+    }
 
     /** Reads these partitions from these offsets on. */
     void seek(Map<Integer, Long> offsets);

@@ -111,7 +111,7 @@ class DebeziumDecoderTest {
 
         for (String mark : new String[] {"'__deleted':'true'", "'__deleted':true", "'__op':'d'"}) {
             assertThat(unwrapped.decode(bytes("{'id':1," + mark + "}")).change())
-                    .isEqualTo(Change.DELETE);
+                    .isEqualTo(Change.DELETE.from("", Change.NO_POSITION));
         }
         assertThat(unwrapped.decode(bytes("{'id':1,'__deleted':'false'}")).change())
                 .isEqualTo(Change.WRITE);
