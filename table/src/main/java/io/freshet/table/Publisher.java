@@ -155,6 +155,10 @@ public final class Publisher {
                 if (written.isEmpty()) {
                     continue;
                 }
+                if (KeyColumns.of(table).isPresent() && log.ranges().size() > ranges.size()) {
+                    written.get().discard().run(); // keys have moved, so the records must be merged
+                    continue;
+                }
                 Duration writing = Duration.ofNanos(clock.nanoTime() - beganNanos);
                 Optional<TablePosition> next = commit(topic, epoch, position, written.get(), listener);
                 if (next.isPresent() && !next.get().equals(position)) {

@@ -239,6 +239,7 @@ final class UpsertCheck {
                     PartitionRows unfit = letters.getOrDefault(record.partition(), new PartitionRows());
                     if (converted.isBlocking()
                             && !hasBlocker
+                            && !unfit.offsets().contains(record.offset())
                             && progress(record.partition()).skipped() == 0) {
                         hasBlocker = true;
                         findings.add("The record at offset " + record.offset() + " in partition " + record.partition()

@@ -91,7 +91,7 @@ class RowIdentityTest {
 
     private void rewrite() {
         assertThat(new Rewrite(warehouse, "orders", PublishedTopic.NAME, orders.settings, Randomness.secure())
-                        .run(orders.topic.open(), RewriteFixture.NOTHING, () -> false, message -> {}))
+                        .run(orders.topic.open(), new Rewrite.Accepted(false, false, true), () -> false, message -> {}))
                 .isPresent();
     }
 
@@ -153,6 +153,27 @@ class RowIdentityTest {
 
         seek().run(orders.topic.open(), LogPoint.parse("0:5"));
         assertPublishes("a", "b", "c");
+        rewrite();
+        assertPublishes("a", "b", "c");
+    }
+
+    @Test
+    void aRecordOfAnotherTableFromBeforeATruncateStopsTheTable() {
+        write("a", "'id':1", "a");
+        send(0, null, "{'op':'t','source':{'table':'a'}}");
+        nowMs -= 10;
+        write("b", "'id':2", "b");
+        assertStops("whose rows a TRUNCATE of a has deleted");
+    }
+
+    @Test
+    void aPartitionWithALongerKeyStopsTheTableUnlessTheCheckIsOff() {
+        write("a", "'id':1", "old");
+        write("a_2027", "'id':1,'day':2", "new");
+        assertStops("from (id) to (day, id)", "old");
+
+        table().updateProperties().set(SourceTables.PROPERTY, "false").commit();
+        assertPublishes("old", "new");
     }
 
     @ParameterizedTest
@@ -178,8 +199,9 @@ class RowIdentityTest {
         write("a", "'id':1", "old");
         orders.publish(warehouse);
         table().updateSchema().deleteColumn("id").commit();
+        send(0, "{'id':1}", null);
         write("a", "'id':1", "new");
-        assertStops("id was dropped", "old");
+        assertStops("offset 1 in partition 0. The key column id was dropped", "old");
     }
 
     /** Key 0 ends deleted and key 1 ends new, in partitions with a short backlog. */

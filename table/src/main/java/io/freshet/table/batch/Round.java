@@ -59,6 +59,7 @@ public final class Round {
     private final Supplier<Trial> trials;
     private @Nullable Trial trial;
     private @Nullable LetterFile letters;
+    private boolean mayStop;
     private @Nullable FreshetException blocker;
 
     /** By partition, the first record that was left out because of the blocker. */
@@ -111,6 +112,7 @@ public final class Round {
     /** Adds the records that {@code log} returns within {@code timeout}; false if there are none. */
     public boolean read(TopicLog log, Duration timeout) {
         List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records = log.poll(timeout);
+        mayStop = !log.isPublished();
         add(records);
         return !records.isEmpty();
     }
@@ -171,7 +173,7 @@ public final class Round {
     private void add(Converted converted) {
         Count count = countOf(converted.record());
         ConsumerRecord<?, ?> record = converted.record();
-        if (blocker == null && converted.isBlocking()) {
+        if (mayStop && blocker == null && converted.isBlocking()) {
             blocker = new FreshetException(
                     ErrorKind.INVALID,
                     "Publishing stopped before offset " + record.offset() + " in partition " + record.partition() + ". "

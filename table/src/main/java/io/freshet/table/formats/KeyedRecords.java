@@ -97,7 +97,6 @@ final class KeyedRecords {
 
     private void use(RowLayout current) {
         if (current != layout) {
-            requireSameColumns(current);
             layout = current;
             keys = RowKeys.of(table.table(), current);
             columnsOfFields.clear();
@@ -105,7 +104,7 @@ final class KeyedRecords {
     }
 
     /** After another engine has renamed or dropped a key column, its field would get a new column, in which all earlier rows are null. */
-    private void requireSameColumns(RowLayout current) {
+    private void requireSameColumns(RowLayout current, ConsumerRecord<?, ?> record) {
         for (String name : current.schema().idToName().values()) {
             if (table.schema().findField(name) != null
                     || keys.names().stream().noneMatch(key -> RowFiller.isWithin(name, key))) {
@@ -126,11 +125,16 @@ final class KeyedRecords {
                 if (now != null) {
                     throw new IdentityChange("The key column " + name + " was renamed to " + now
                             + ". Rename it back, and run freshet table resume");
-                } else if (!isEmpty()) {
-                    throw new IdentityChange(
-                            "The key column " + name + " was dropped. To " + IdentityChange.startOver("TOPIC"));
                 }
+                requireEmpty(name, record);
             }
+        }
+    }
+
+    private void requireEmpty(String droppedColumn, ConsumerRecord<?, ?> record) {
+        if (!isEmpty()) {
+            throw new IdentityChange(
+                    "The key column " + droppedColumn + " was dropped. To " + IdentityChange.startOver(record.topic()));
         }
     }
 
@@ -160,6 +164,9 @@ final class KeyedRecords {
             ConsumerRecord<byte @Nullable [], byte @Nullable []> record,
             @Nullable Decoded key,
             @Nullable Decoded value) {
+        if (current != layout) {
+            requireSameColumns(current, record);
+        }
         use(current);
         Change change = value == null ? Change.DELETE : value.change();
         Origin origin = new Origin(record.partition(), record.offset(), record.timestamp(), change.position());
@@ -177,7 +184,7 @@ final class KeyedRecords {
             }
         };
         if (change.kind() == Change.Kind.TRUNCATE) {
-            sources.requireOnly(record, change);
+            sources.truncate(record, change);
         } else if (converted.change() != null) {
             sources.add(record, change, isKeyedByRecord ? key : null);
         }
@@ -190,6 +197,7 @@ final class KeyedRecords {
             @Nullable Decoded key,
             @Nullable Object fields) {
         if (!keys.exists() && (key != null || fields != null)) {
+            requireEmpty(String.join(", ", keys.names()), record);
             return null; // the table has never had a row
         }
         // The tombstone of Debezium follows an event that has deleted the row, so it need not identify the row again.

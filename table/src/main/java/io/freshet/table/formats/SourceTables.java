@@ -30,17 +30,28 @@ public final class SourceTables {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Map<String, Source> sources;
+    private final boolean isOff;
     private boolean hasChanged;
 
     /**
      * @param key the sorted names of the key's fields; empty if they do not identify the rows
      * @param sinceMs the timestamp of its first record
+     * @param truncatedMs the timestamp of its latest TRUNCATE; -1 if there was none
      */
-    record Source(String key, long sinceMs) {}
+    record Source(String key, long sinceMs, long truncatedMs) {
+        /** Whether a new table with this key looks like a successor, such as a partition, which has the same rows. */
+        boolean overlaps(String other) {
+            return !key.equals(other)
+                    && !other.contains(IDENTIFIER)
+                    && !Collections.disjoint(List.of(key.split(", ")), List.of(other.split(", ")));
+        }
+    }
 
     public SourceTables(Table table) {
+        String text = table.properties().getOrDefault(PROPERTY, "{}");
+        isOff = text.strip().equalsIgnoreCase("false");
         try {
-            sources = JSON.readValue(table.properties().getOrDefault(PROPERTY, "{}"), new TypeReference<>() {});
+            sources = JSON.readValue(isOff ? "{}" : text, new TypeReference<>() {});
         } catch (JsonProcessingException e) {
             throw new FreshetException(
                     ErrorKind.CORRUPT,
@@ -52,7 +63,7 @@ public final class SourceTables {
 
     /** Whether the rows rightly have keys with different fields. */
     public boolean haveDifferentKeys() {
-        return sources.values().stream().map(Source::key).distinct().count() > 1;
+        return isOff || sources.values().stream().map(Source::key).distinct().count() > 1;
     }
 
     /**
@@ -62,7 +73,7 @@ public final class SourceTables {
      */
     void add(ConsumerRecord<?, ?> record, Change change, @Nullable Decoded key) {
         String name = change.source();
-        if (name == null && sources.isEmpty()) {
+        if (isOff || (name == null && sources.isEmpty())) {
             return;
         }
         DebeziumFields fields = key != null && key.value() instanceof Map<?, ?> values
@@ -75,13 +86,39 @@ public final class SourceTables {
         name = sources.size() < MAX_TABLES || sources.containsKey(name) ? name : "";
         String names = fields == null ? "" : names(fields);
         Source known = sources.get(name);
-        if (known == null && change.source() != null) {
-            sources.put(name, new Source(names, record.timestamp()));
-            hasChanged = true;
-        } else if (known != null && !known.key().equals(names)) {
-            throw new IdentityChange("The key of the source table has changed from (" + known.key() + ") to (" + names
-                    + "), so it no longer finds the earlier rows. To " + IdentityChange.startOver(record.topic()));
+        if (known != null && !known.key().equals(names)) {
+            throw keyChanged(known, names, record);
         }
+        if (change.source() == null || (known != null && known.sinceMs() <= record.timestamp())) {
+            return;
+        }
+        for (Map.Entry<String, Source> other : sources.entrySet()) {
+            if (other.getValue().overlaps(names)) {
+                throw keyChanged(other.getValue(), names, record);
+            }
+            if (!other.getKey().equals(name)
+                    && record.timestamp() < other.getValue().truncatedMs()) {
+                throw conflict(
+                        "It belongs to " + name + ", whose rows a TRUNCATE of " + other.getKey() + " has deleted",
+                        record);
+            }
+        }
+        if (known == null) {
+            sources.put(name, new Source(names, record.timestamp(), -1));
+            hasChanged = true;
+        }
+    }
+
+    private static IdentityChange keyChanged(Source known, String key, ConsumerRecord<?, ?> record) {
+        return conflict(
+                "The key of the source table has changed from (" + known.key() + ") to (" + key
+                        + "), so it no longer finds the earlier rows",
+                record);
+    }
+
+    private static IdentityChange conflict(String reason, ConsumerRecord<?, ?> record) {
+        return new IdentityChange(reason + ". To " + IdentityChange.startOver(record.topic())
+                + ". To apply such records anyway, set the table property " + PROPERTY + "=false");
     }
 
     private static String names(DebeziumFields key) {
@@ -102,16 +139,23 @@ public final class SourceTables {
     }
 
     /** Throws {@link IdentityChange} if a TRUNCATE would also delete the rows of another source table. */
-    void requireOnly(ConsumerRecord<?, ?> truncate, Change change) {
+    void truncate(ConsumerRecord<?, ?> truncate, Change change) {
         String name = shortened(Objects.requireNonNullElse(change.source(), ""));
         sources.forEach((other, source) -> {
             if (!other.equals(name) && source.sinceMs() <= truncate.timestamp()) {
-                throw new IdentityChange("It truncates " + name + ", but the table also has the rows of " + other
-                        + ". To keep all rows, skip it with freshet table seek --topic " + truncate.topic() + " --to "
-                        + truncate.partition() + ":" + (truncate.offset() + 1) + " and resume. To "
-                        + IdentityChange.startOver(truncate.topic()));
+                throw conflict(
+                        "It truncates " + name + ", but the table also has the rows of " + other
+                                + ". To keep all rows, skip it with freshet table seek --topic " + truncate.topic()
+                                + " --to "
+                                + truncate.partition() + ":" + (truncate.offset() + 1) + " and resume",
+                        truncate);
             }
         });
+        Source own = sources.get(name);
+        if (own != null && own.truncatedMs() < truncate.timestamp()) {
+            sources.put(name, new Source(own.key(), own.sinceMs(), truncate.timestamp()));
+            hasChanged = true;
+        }
     }
 
     /** The table properties that the commit must set. */

@@ -115,6 +115,11 @@ final class PublishedLog implements TopicLog {
     }
 
     @Override
+    public boolean isPublished() {
+        return true;
+    }
+
+    @Override
     public TopicIdentity identity() {
         return log.identity();
     }

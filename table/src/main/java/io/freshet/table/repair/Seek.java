@@ -186,7 +186,8 @@ public final class Seek {
         try {
             TableMetadata planned = TopicBinding.metadata(table);
             TableMetadata empty = TableMetadata.buildFrom(planned)
-                    .removeProperties(Set.of(SourceTables.PROPERTY, Truncation.PROPERTY))
+                    .removeProperties(Set.of(Truncation.PROPERTY))
+                    .setProperties(Map.of(SourceTables.PROPERTY, "{}"))
                     .build();
             StreamHead to = new StreamHead(
                     head.topic(),

@@ -10,7 +10,6 @@ import io.freshet.table.topic.TopicLog.TopicIdentity;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.apache.iceberg.Table;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
@@ -32,6 +32,11 @@ import org.jspecify.annotations.Nullable;
 public final class TimeOrderedLog implements TopicLog {
     /** Twice the default of {@code metadata.max.age.ms}, within which all producers learn of new partitions. */
     private static final long TRANSITION_MS = 600_000;
+
+    private static final int SAMPLED_PARTITIONS = 4;
+
+    /** Twice the default of {@code max.partition.fetch.bytes}. */
+    private static final long FETCH_BYTES = 2 << 20;
 
     private static final int RECORDS_PER_POLL = 500;
     private static final int OBJECT_BYTES = 200;
@@ -67,7 +72,9 @@ public final class TimeOrderedLog implements TopicLog {
 
     /** The order matters only to an upsert table. */
     public static TopicLog of(Table table, TopicLog log) {
-        return KeyColumns.of(table).isPresent() ? new TimeOrderedLog(log, WriterMemory.slotBytes() / 8) : log;
+        return KeyColumns.of(table).isPresent() && !log.isPublished()
+                ? new TimeOrderedLog(log, WriterMemory.slotBytes() / 8)
+                : log;
     }
 
     @Override
@@ -108,10 +115,19 @@ public final class TimeOrderedLog implements TopicLog {
                 - firsts.getOrDefault(used.get(0), new OffsetAndTimestamp(0, 0)).timestamp();
         long untilMs = added.timestamp()
                 + Math.max(0, Math.min(Math.min(ageMs, TRANSITION_MS), Long.MAX_VALUE - added.timestamp()));
-        // A merge advances all partitions together, so one of them shows whether it is over.
-        int sample = Collections.min(unread.keySet());
-        OffsetAndTimestamp after = log.firstAt(Set.of(sample), untilMs).get(sample);
-        return after == null || unread.getOrDefault(sample, 0L) <= after.offset();
+        // Each lookup may read an old object. A merge advances all partitions together, so a sample that has read a
+        // later record suffices.
+        Set<Integer> sample = unread.keySet().stream()
+                .sorted(Comparator.comparingLong(
+                        partition -> unread.getOrDefault(partition, 0L) - end(ranges, partition)))
+                .limit(SAMPLED_PARTITIONS)
+                .collect(Collectors.toSet());
+        int laterRecords = sample.size() < unread.size() ? 1 : 0;
+        Map<Integer, OffsetAndTimestamp> later = log.firstAt(sample, untilMs);
+        return later.size() < sample.size()
+                || later.entrySet().stream()
+                        .anyMatch(first -> unread.getOrDefault(first.getKey(), 0L)
+                                < first.getValue().offset() + laterRecords);
     }
 
     @Override
@@ -132,7 +148,16 @@ public final class TimeOrderedLog implements TopicLog {
             return log.poll(timeout);
         }
         if (isStarved() || !filling.isEmpty()) {
-            fill(timeout);
+            // A round that ends before each partition has had its turn makes no progress.
+            long leftBytes = backlogs.size() * FETCH_BYTES;
+            long readBytes;
+            do {
+                readBytes = fill(timeout);
+                leftBytes -= readBytes;
+            } while (readBytes > 0
+                    && leftBytes > 0
+                    && isStarved()
+                    && log.blocker().isEmpty());
         }
         return isStarved() ? List.of() : merge();
     }
@@ -147,8 +172,9 @@ public final class TimeOrderedLog implements TopicLog {
         log.seek(offsets);
     }
 
-    /** Records beyond a partition's share of the memory are discarded, and fetched again later. */
-    private void fill(Duration timeout) {
+    /** Returns the bytes that were read. Records beyond a partition's share of the memory are discarded, and fetched again later. */
+    private long fill(Duration timeout) {
+        long readBytes = 0;
         long shareBytes = maxBytes / backlogs.size();
         if (filling.isEmpty()) {
             filling.putAll(backlogs);
@@ -158,6 +184,7 @@ public final class TimeOrderedLog implements TopicLog {
             seekTo(filling, backlog -> backlog.fetchOffset);
         }
         for (ConsumerRecord<byte @Nullable [], byte @Nullable []> record : log.poll(timeout)) {
+            readBytes += 1 + HeapSize.ofRecord(record);
             Backlog backlog = filling.get(record.partition());
             if (backlog != null && record.offset() < backlog.endOffset) {
                 backlog.records.add(record);
@@ -171,6 +198,7 @@ public final class TimeOrderedLog implements TopicLog {
         filling.forEach(
                 (partition, backlog) -> backlog.fetchOffset = Math.min(log.position(partition), backlog.endOffset));
         filling.values().removeIf(backlog -> backlog.fetchOffset >= backlog.endOffset);
+        return readBytes;
     }
 
     private List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> merge() {

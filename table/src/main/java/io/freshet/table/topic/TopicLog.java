@@ -41,6 +41,11 @@ public interface TopicLog extends AutoCloseable {
         return false;
     }
 
+    /** Whether the table is already past all of these records, so that none of them can be skipped any more. */
+    default boolean isPublished() {
+        return false;
+    }
+
     /** Reads these partitions from these offsets on. */
     void seek(Map<Integer, Long> offsets);
 

@@ -114,7 +114,7 @@ class DebeziumDecoderTest {
                     .isEqualTo(Change.DELETE.from("", Change.NO_POSITION));
         }
         assertThat(unwrapped.decode(bytes("{'id':1,'__deleted':'false'}")).change())
-                .isEqualTo(Change.WRITE);
+                .isEqualTo(Change.WRITE.from("", Change.NO_POSITION));
         assertThat(unwrapped
                         .decode(bytes("{'text':" + PLACEHOLDER + "}"))
                         .change()
