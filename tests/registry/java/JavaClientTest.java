@@ -239,11 +239,10 @@ class JavaClientTest {
     }
 
     @Test
-    void aContextHasItsOwnIds() throws Exception {
+    void anIdIsFoundInItsContext() throws Exception {
         String qualified = ":." + name + ":orders";
         int id = client().register(qualified, record(ID));
 
-        assertEquals(1, id);
         assertEquals(record(ID), client().getSchemaBySubjectAndId(qualified, id));
         assertTrue(rest.getAllContexts().contains("." + name));
         assertEquals(record(ID), new CachedSchemaRegistryClient(URL + "/contexts/." + name, 100).getSchemaById(id));

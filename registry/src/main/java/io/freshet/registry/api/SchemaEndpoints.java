@@ -113,22 +113,32 @@ final class SchemaEndpoints {
         return isReadable(call, found) ? found : require(call, found);
     }
 
-    /** Deserializers name a subject without its context. An ID that the default context never had may be in the subject's. */
+    /** Deserializers name a subject without its context. The subject's schema outranks that of another subject in the default context. */
     private static Optional<SchemaId> inOtherContext(Call call, SchemaId id, Subject hint) {
         State state = call.state();
-        boolean isUnqualified =
-                call.routed().context() == null && !hint.isWide() && hint.name().equals(call.parameter("subject"));
-        if (call.isTentative()
-                || !isUnqualified
-                || state.schemas().findMeaning(id).isPresent()) {
+        boolean isUnqualified = call.routed().context() == null
+                && !hint.isWide()
+                && hint.equals(new Subject(Subject.DEFAULT_CONTEXT, call.parameter("subject")));
+        if (!isUnqualified || state.versions().isUsedBy(id, hint.name())) {
             return Optional.empty();
         }
         List<SchemaId> ids = state.contexts().all().stream()
                 .map(context -> new SchemaId(context, id.number()))
                 .filter(other -> state.versions().isUsedBy(other, hint.name()))
                 .toList();
-        // With several candidates, a guess could decode records with the wrong schema.
-        return ids.size() == 1 ? Optional.of(ids.get(0)) : Optional.empty();
+        if (ids.stream()
+                        .map(other -> state.schemas().meaning(other).fingerprints())
+                        .map(fingerprints -> List.of(fingerprints.identity(), fingerprints.contract()))
+                        .distinct()
+                        .count()
+                > 1) {
+            call.attempt().require(Action.READ, hint);
+            throw ErrorCode.NO_SCHEMA.because("Schema " + id.number() + " is ambiguous: subject '" + hint
+                    + "' has different schemas with this ID in the contexts "
+                    + ids.stream().map(SchemaId::context).toList()
+                    + ". Append /contexts/.NAME to the URL of the registry");
+        }
+        return ids.stream().findFirst();
     }
 
     private static boolean isReadable(Call call, SchemaId id) {

@@ -30,13 +30,22 @@ public final class AvroFormat implements SchemaFormat {
 
     @Override
     public ParsedSchema parse(String text, List<Reference> references) {
-        return read(new RegisteredSchema("AVRO", text, List.copyOf(references)));
+        return read(new RegisteredSchema("AVRO", text, List.copyOf(references)), true);
     }
 
-    private static Parsed read(RegisteredSchema source) {
+    /** Accepts any characters in names. */
+    public static ParsedSchema parseLeniently(String text, List<Reference> references) {
+        return read(new RegisteredSchema("AVRO", text, List.copyOf(references)), false);
+    }
+
+    private static Parsed read(RegisteredSchema source, boolean isStrict) {
         SchemaJson.requireWithinLimits(source);
         AvroNames names = new AvroNames();
         names.add(tree(source.text()));
+        String misspelling = names.misspelling();
+        if (isStrict && misspelling != null) {
+            throw Invalid.because(misspelling);
+        }
         source.references().forEach(reference -> names.add(tree(reference.text())));
         Schema schema = AvroSchemas.parse(source);
         RegisteredSchema printed =
@@ -76,8 +85,7 @@ public final class AvroFormat implements SchemaFormat {
         /** Avro prints its own attributes in a fixed order, and other properties in the order of the source. */
         @Override
         public ParsedSchema normalized() {
-            return read(
-                    new RegisteredSchema("AVRO", JsonTrees.sorted(tree(text)).toString(), references));
+            return parseLeniently(JsonTrees.sorted(tree(text)).toString(), references);
         }
 
         @Override

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.freshet.registry.format.JsonTrees;
 import io.freshet.schema.Invalid;
 import org.apache.avro.NameValidator;
+import org.jspecify.annotations.Nullable;
 
 /** Checks names before the parser copies each namespace into the names of its types. */
 final class AvroNames {
@@ -16,6 +17,14 @@ final class AvroNames {
     private long count;
 
     private int longestQualifier;
+
+    private @Nullable String misspelling;
+
+    /** The first name so far that the specification does not allow. Data can be decoded regardless. */
+    @Nullable
+    String misspelling() {
+        return misspelling;
+    }
 
     /** Call it for a schema and for each of its references, which share a limit. */
     void add(JsonNode schema) {
@@ -65,11 +74,11 @@ final class AvroNames {
         longestQualifier = Math.max(longestQualifier, qualifier);
     }
 
-    private static void requireName(String kind, String name) {
+    private void requireName(String kind, String name) {
         requireShort(kind, name);
-        if (!NameValidator.UTF_VALIDATOR.validate(name).isOK()) {
-            throw Invalid.because("The " + kind + " '" + JsonTrees.abbreviate(name)
-                    + "' is invalid: a name starts with a letter or '_', and contains only letters, digits and '_'");
+        if (misspelling == null && !NameValidator.UTF_VALIDATOR.validate(name).isOK()) {
+            misspelling = "The " + kind + " '" + JsonTrees.abbreviate(name)
+                    + "' is invalid: a name starts with a letter or '_', and contains only letters, digits and '_'";
         }
     }
 

@@ -3,7 +3,7 @@ package io.freshet.registry.format;
 
 import java.util.List;
 
-/** A valid schema with its references resolved. Immutable. The work of each method is bounded; past a limit it fails with INVALID. */
+/** A schema with its references resolved. Immutable. The work of each method is bounded; past a limit it fails with INVALID. */
 public interface ParsedSchema {
     /** The text that the registry stores and returns for a new schema. Parsing it yields the same {@link #identity}. */
     String text();

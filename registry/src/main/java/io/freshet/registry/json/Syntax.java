@@ -88,13 +88,16 @@ final class Syntax {
                     requireSchema(value, at, draft);
                 }
             }
-            case "properties",
-                    "patternProperties",
-                    "definitions",
-                    "$defs",
-                    "dependencies",
-                    "dependentSchemas",
-                    "dependentRequired" -> {
+            case "definitions", "$defs" -> {
+                require(value.isObject(), at, "an object");
+                // Other entries, such as comments, are checked only if a $ref points to them.
+                for (Map.Entry<String, JsonNode> entry : value.properties()) {
+                    if (entry.getValue().isObject()) {
+                        requireSchema(entry.getValue(), child(at, entry.getKey()), draft);
+                    }
+                }
+            }
+            case "properties", "patternProperties", "dependencies", "dependentSchemas", "dependentRequired" -> {
                 require(value.isObject(), at, "an object");
                 for (Map.Entry<String, JsonNode> entry : value.properties()) {
                     if (keyword.equals("dependentRequired")

@@ -10,6 +10,7 @@ import io.freshet.registry.model.Definition;
 import io.freshet.registry.model.ErrorCode;
 import io.freshet.registry.model.Fingerprints;
 import io.freshet.registry.model.Guids;
+import io.freshet.registry.model.SchemaId;
 import io.freshet.registry.model.SchemaType;
 import io.freshet.registry.model.Subject;
 import io.freshet.registry.model.Version;
@@ -17,19 +18,22 @@ import io.freshet.registry.state.State;
 import io.freshet.schema.RegisteredSchema.Reference;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A valid schema of a request, in the form in which it would be stored.
+ * A schema of a request, in the form in which it would be stored.
  *
  * @param references direct and indirect ones
  * @param targets of the direct references
+ * @param conflict see {@link References#conflict}
  */
 record Candidate(
         Definition definition,
         ParsedSchema parsed,
         Fingerprints fingerprints,
         List<Reference> references,
-        List<Version> targets) {
+        List<Version> targets,
+        @Nullable String conflict) {
 
     /** Which text is stored. */
     enum Form {
@@ -69,7 +73,13 @@ record Candidate(
                                 .sorted()
                                 .toList()),
                 Fingerprints.digest(given.contract()));
-        return new Candidate(stored, analysis.parsed(), fingerprints, references.texts(), references.targets());
+        return new Candidate(
+                stored,
+                analysis.parsed(),
+                fingerprints,
+                references.texts(),
+                references.targets(),
+                references.conflict());
     }
 
     /** Clients would follow an alias, which can change, and so give the referring schema another meaning. */
@@ -98,9 +108,40 @@ record Candidate(
                 Stream.concat(Stream.of(type.name(), text), references.stream()).toList());
     }
 
+    /** The rules for a new version. It may be invalid if the latest version is, so that an imported subject can evolve. */
+    void requireAcceptable(Attempt attempt, Subject subject) {
+        if (conflict != null) {
+            throw ApiError.invalidSchema(conflict);
+        }
+        if (parsed instanceof InvalidSchema invalid
+                && attempt.state()
+                        .versions()
+                        .find(subject, Version.LATEST, false)
+                        .filter(latest -> isAsInvalid(attempt, latest.id()))
+                        .isEmpty()) {
+            throw ApiError.invalidSchema(invalid.reason());
+        }
+    }
+
+    private boolean isAsInvalid(Attempt attempt, SchemaId id) {
+        Checks checks = attempt.checks();
+        return checks.once(List.of("invalid", id, fingerprints.text()), () -> {
+            ParsedSchema stored =
+                    StoredSchemas.parse(attempt, id, attempt.state().schemas().definition(id));
+            return stored instanceof InvalidSchema
+                    && checks.timed(() -> InvalidSchema.comparable(stored).isEmpty()
+                            || InvalidSchema.comparable(parsed).isPresent());
+        });
+    }
+
     Candidate withContract(Contract contract) {
         return new Candidate(
-                definition.withContract(contract), parsed, fingerprints.withContract(contract), references, targets);
+                definition.withContract(contract),
+                parsed,
+                fingerprints.withContract(contract),
+                references,
+                targets,
+                conflict);
     }
 
     /** With the contract that a new version gets: absent parts come from the latest version, and the configuration adds to it. */

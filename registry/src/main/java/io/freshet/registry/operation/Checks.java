@@ -48,8 +48,9 @@ public final class Checks {
     /** Runs a slow step. Steps do not nest. Each step is bounded, so the time is checked between them. */
     <T> T timed(Supplier<T> step) {
         if (spentNanos > Limits.CHECK_TIME.toNanos()) {
-            throw ErrorCode.TOO_LARGE.because("Checking the schema took more than " + Limits.CHECK_TIME.toSeconds()
-                    + " s. Simplify it, delete old versions, or use a compatibility level that is not transitive");
+            throw ErrorCode.TIMED_OUT.because("Checking the schema took more than " + Limits.CHECK_TIME.toSeconds()
+                    + " s. Retry. If this persists on a broker that is not busy, simplify the schema,"
+                    + " delete old versions, or use a compatibility level that is not transitive");
         }
         long startNanos = clock.nanoTime();
         try {

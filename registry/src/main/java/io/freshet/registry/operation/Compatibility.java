@@ -35,6 +35,9 @@ public final class Compatibility {
         Config config = attempt.state().settings().config(subject);
         Candidate candidate = Candidate.of(attempt, subject.context(), schema, Candidate.Form.of(normalizes))
                 .completed(attempt.state(), subject, config);
+        if (Lookup.registered(attempt, subject, candidate, normalizes).isEmpty()) {
+            candidate.requireAcceptable(attempt, subject);
+        }
         List<String> problems = version == null
                 ? problems(attempt, subject, candidate, config)
                 : problems(attempt, version, candidate, config.level());
@@ -120,16 +123,28 @@ public final class Compatibility {
             return List.of("The new schema is of type " + candidate.definition().type() + ", but " + name
                     + " is of type " + stored.type());
         }
-        ParsedSchema earlier = StoredSchemas.parse(attempt, version.id(), stored);
+        ParsedSchema parsed = StoredSchemas.parse(attempt, version.id(), stored);
+        ParsedSchema earlier =
+                attempt.checks().timed(() -> InvalidSchema.comparable(parsed)).orElse(null);
+        ParsedSchema later = attempt.checks()
+                .timed(() -> InvalidSchema.comparable(candidate.parsed()))
+                .orElse(null);
+        if (earlier == null || later == null) {
+            InvalidSchema invalid = (InvalidSchema) (earlier == null ? parsed : candidate.parsed());
+            return List.of("The new schema cannot be compared with " + name
+                    + ". To register it unchecked, set the subject's compatibility level to NONE. "
+                    + (earlier == null ? "That version" : "The new schema") + " cannot be parsed: "
+                    + ApiError.shorten(invalid.reason(), MAX_PROBLEM_LENGTH));
+        }
         List<String> problems = new ArrayList<>();
         if (level.isBackward()) {
             attempt.checks()
-                    .timed(() -> candidate.parsed().problemsReading(earlier))
+                    .timed(() -> later.problemsReading(earlier))
                     .forEach(problem -> problems.add("The new schema cannot read data of " + name + ": " + problem));
         }
         if (level.isForward()) {
             attempt.checks()
-                    .timed(() -> earlier.problemsReading(candidate.parsed()))
+                    .timed(() -> earlier.problemsReading(later))
                     .forEach(problem ->
                             problems.add("A reader with " + name + " cannot read data of the new schema: " + problem));
         }

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Adds a version with the text, ID, number and GUID that another registry gave it. Nothing is checked for compatibility. */
+/** Adds a version with the text, ID, number and GUID that another registry gave it. It may be invalid or incompatible. */
 public final class Import {
     private static final String ID_IS_TAKEN =
             ". An ID is never reassigned, so keep the topics that use it on the source registry, or import into a new cluster";

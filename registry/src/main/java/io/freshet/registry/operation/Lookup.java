@@ -39,7 +39,10 @@ public final class Lookup {
                         matches,
                         match -> completed.contains(match.fingerprints().contract())))
                 .or(() -> first(matches, match -> wanted.contract().isEmpty()))
-                .orElseThrow(() -> ErrorCode.NO_SCHEMA.because("Schema not found"));
+                .orElseThrow(() -> {
+                    candidate.requireAcceptable(attempt, subject);
+                    return ErrorCode.NO_SCHEMA.because("Schema not found");
+                });
     }
 
     /** The live version that a registration of the candidate returns instead of creating one. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.registry.operation;
 
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
 import io.freshet.registry.format.ParsedSchema;
 import io.freshet.registry.format.SchemaFormat;
 import io.freshet.registry.model.Definition;
@@ -30,13 +32,25 @@ public final class Parsers {
         this.formats = formats;
     }
 
-    /** @param key the fingerprint of the exact text and its references */
+    /**
+     * Returns an {@link InvalidSchema} if the format rejects the schema.
+     *
+     * @param key the fingerprint of the exact text and its references
+     */
     ParsedSchema parse(String key, Definition definition, List<Reference> references) {
         Optional<ParsedSchema> cached = cached(key);
         if (cached.isPresent()) {
             return cached.get();
         }
-        ParsedSchema schema = formats.apply(definition.type()).parse(definition.text(), references);
+        ParsedSchema schema;
+        try {
+            schema = formats.apply(definition.type()).parse(definition.text(), references);
+        } catch (FreshetException e) {
+            if (e.kind() != ErrorKind.INVALID) {
+                throw e;
+            }
+            schema = InvalidSchema.of(definition, references, String.valueOf(e.getMessage()));
+        }
         long referenced = references.stream()
                 .mapToLong(reference -> reference.text().length())
                 .sum();

@@ -13,20 +13,22 @@ import io.freshet.registry.model.Version;
 import io.freshet.registry.state.State;
 import io.freshet.schema.RegisteredSchema.Reference;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Resolves the direct and indirect references of one schema. As in the clients, the first reference with a name defines it. */
 final class References {
     private final State state;
     private final SchemaType type;
-    private final Set<String> names = new HashSet<>();
+    private final Map<String, Version> names = new HashMap<>();
     private final List<Reference> texts = new ArrayList<>();
     private final List<Version> targets = new ArrayList<>();
     private final List<SchemaReference> direct = new ArrayList<>();
     private long length;
+    private @Nullable String conflict;
 
     References(State state, String context, Definition schema) {
         this.state = state;
@@ -53,6 +55,12 @@ final class References {
         return targets;
     }
 
+    /** Why one name stands for two schemas, so that a part of the second is lost; null if none does. */
+    @Nullable
+    String conflict() {
+        return conflict;
+    }
+
     /** For a digest: each direct reference with a fingerprint of its target, since a deleted subject's versions can be re-created. */
     List<String> describe(Function<Fingerprints, String> fingerprint) {
         List<String> parts = new ArrayList<>();
@@ -68,14 +76,23 @@ final class References {
 
     private Version visit(SchemaReference reference, String context, int depth) {
         Subject subject = reference.target(context);
+        Version first = names.get(reference.name());
+        if (first != null && first.subject().equals(subject) && first.number() == reference.version()) {
+            return first;
+        }
         Version target = state.versions()
                 .find(subject, reference.version(), reference.version() != Version.LATEST)
                 .orElseThrow(() -> ApiError.invalidSchema(
                         "the reference '" + reference.name() + "' needs version " + reference.version()
                                 + " of subject '" + subject + "', which does not exist. Register it first"));
-        if (!names.add(reference.name())) {
+        if (first != null) {
+            if (conflict == null && !replaces(first, target)) {
+                conflict = "its direct and indirect references use the name '" + reference.name() + "' for both "
+                        + first + " and " + target + ". Reference the same version everywhere";
+            }
             return target;
         }
+        names.put(reference.name(), target);
         Definition schema = state.schemas().definition(target.id());
         if (schema.type() != type) {
             throw ApiError.invalidSchema("the reference '" + reference.name() + "' is of type " + schema.type()
@@ -88,11 +105,19 @@ final class References {
                     + " characters in total");
         }
         for (SchemaReference indirect : schema.references()) {
-            if (!names.contains(indirect.name())) {
-                visit(indirect, subject.context(), depth + 1);
-            }
+            visit(indirect, subject.context(), depth + 1);
         }
         texts.add(new Reference(reference.name(), schema.text()));
         return target;
+    }
+
+    /** Avro data can be decoded only with the exact schema. In the other formats, a later version also describes it. */
+    private boolean replaces(Version first, Version other) {
+        return (type != SchemaType.AVRO && first.subject().equals(other.subject()) && first.number() > other.number())
+                || identity(first).equals(identity(other));
+    }
+
+    private String identity(Version version) {
+        return state.schemas().meaning(version.id()).fingerprints().identity();
     }
 }

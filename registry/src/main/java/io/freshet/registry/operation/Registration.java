@@ -9,12 +9,14 @@ import io.freshet.registry.model.Definition;
 import io.freshet.registry.model.ErrorCode;
 import io.freshet.registry.model.Mode;
 import io.freshet.registry.model.SchemaId;
+import io.freshet.registry.model.SchemaType;
 import io.freshet.registry.model.Subject;
 import io.freshet.registry.model.Version;
 import io.freshet.registry.state.Schemas;
 import io.freshet.registry.state.State;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Registers a schema under a subject, unless it is already there. */
 public final class Registration {
@@ -44,6 +46,7 @@ public final class Registration {
         if (known.isPresent()) {
             return new Result(requireId(known.get(), submission), isCompleted);
         }
+        candidate.requireAcceptable(attempt, subject);
         if (state.versions().summary(subject).count() > 0
                 || !given.fingerprints().contract().isEmpty()) {
             attempt.require(Action.EVOLVE, subject);
@@ -101,6 +104,8 @@ public final class Registration {
         Compatibility.require(attempt, subject, candidate, config);
         SchemaId id = state.schemas()
                 .find(subject.context(), candidate.fingerprints())
+                .filter(known -> canShareText(state.schemas().definition(known), candidate.definition()))
+                .findFirst()
                 .orElseGet(() -> {
                     SchemaId next = state.contexts().nextId(subject.context());
                     state.schemas()
@@ -115,6 +120,13 @@ public final class Registration {
         state.versions().put(version);
         attempt.audit("registered " + version + " with ID " + id.number());
         return version;
+    }
+
+    /** An ID has one text. Protobuf comments are not part of the identity, and must not appear under another subject. */
+    private static boolean canShareText(Definition stored, Definition given) {
+        return given.type() != SchemaType.PROTOBUF
+                || stored.text().equals(given.text())
+                || Stream.of(stored.text(), given.text()).noneMatch(text -> text.contains("//") || text.contains("/*"));
     }
 
     static int nextVersion(State state, Subject subject) {

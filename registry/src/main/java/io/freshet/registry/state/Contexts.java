@@ -52,12 +52,17 @@ public final class Contexts {
         }
     }
 
+    /** Above the IDs of all contexts that are not exhausted, because a record carries its ID without the context. */
     public SchemaId nextId(String context) {
         int max = maxId(context);
         if (max == Integer.MAX_VALUE) {
             throw ErrorCode.NOT_PERMITTED.because(
                     "All schema IDs of context '" + context + "' are used or reserved. Use another context");
         }
-        return new SchemaId(context, max + 1);
+        int maxOfAll = store.stream(Keys.of(Keys.MAX_ID))
+                .mapToInt(entry -> Integer.parseInt(entry.value()))
+                .filter(other -> other < Integer.MAX_VALUE)
+                .reduce(max, Math::max);
+        return new SchemaId(context, maxOfAll + 1);
     }
 }

@@ -42,11 +42,10 @@ public final class Schemas {
         return read(Keys.of(Keys.SCHEMA, id)).map(Definition::of).orElseThrow(() -> missing(id));
     }
 
-    /** The minimum ID of an existing schema with this identity and contract. An import may have added several. */
-    public Optional<SchemaId> find(String context, Fingerprints fingerprints) {
+    /** The existing schemas with this identity and contract, in the order of their IDs. */
+    public Stream<SchemaId> find(String context, Fingerprints fingerprints) {
         return store.stream(Keys.of(Keys.IDENTITY, fingerprints.identity(), fingerprints.contract(), context))
-                .map(Keys::lastId)
-                .findFirst();
+                .map(Keys::lastId);
     }
 
     public boolean isGuidAvailable(String guid, Fingerprints fingerprints) {

@@ -97,4 +97,52 @@ class ImportTest extends RegistryFixture {
         client.get("/mode/s?defaultToGlobal=true").is("{'mode':'READONLY_OVERRIDE'}");
         client.register("s", "'long'").fails(42205);
     }
+
+    @Test
+    void anAvroSchemaWithInvalidNamesIsImportedAndEvolves() {
+        String field = "{'name':'user-id','type':'long'}";
+        client.importSchema("s", " " + record("R", field), "'id':7").json();
+
+        assertThat(other.register("s", record("R", field)).id()).isEqualTo(7);
+        other.register("t", record("R", field)).fails(42201, "user-id");
+        other.register("t", holder("H", "R"), reference("R", "s", 1)).json();
+        other.register("s", "{").fails(42201);
+        other.register("s", record("R", field, REQUIRED_B)).fails(409);
+        other.register("s", record("R", field, OPTIONAL_B)).json();
+        other.register("s", record("R", OPTIONAL_B)).json();
+        assertThat(other.post("/subjects/s", record("R", field), "").id()).isEqualTo(7);
+    }
+
+    @Test
+    void aProtobufSchemaWithUndefinedOptionsIsImportedAndEvolves() {
+        String type = "'schemaType':'PROTOBUF'";
+        String text = "syntax = 'proto3'; import 'acme.proto'; import 'google/protobuf/timestamp.proto'; message V {"
+                + " string url = 1 [(acme.sensitive) = true]; google.protobuf.Timestamp at = 2; optional int32 n = 3;"
+                + " map<string, int32> m = 4; oneof o { E e = 5; } enum E { Z = 0; } }";
+        client.importSchema("s", text, type + ",'id':7").json();
+
+        assertThat(other.register("s", text, type).id()).isEqualTo(7);
+        assertThat(other.post("/subjects/s", text.replace("; ", ";\n"), type).id())
+                .isEqualTo(7);
+        assertThat(other.get("/schemas/ids/7/schema?format=serialized").body()).matches("[A-Za-z0-9+/=]+");
+        other.register("s", text.replace("string url", "int32 url"), type).fails(409, "cannot read");
+        assertThat(other.register("s", text.replace("true", "false"), type).id())
+                .isEqualTo(8);
+        other.register("s", text.replace("import 'acme.proto';", "").replace("[(acme.sensitive) = true]", ""), type)
+                .json();
+    }
+
+    @Test
+    void aSchemaThatCannotBeParsedIsImportedButNotCompared() {
+        String type = "'schemaType':'JSON'";
+        String text = "{'anyOf':[{'$ref':'#'}]}";
+        client.importSchema("s", text, type + ",'id':7").json();
+
+        other.get("/schemas/ids/7/schema?format=resolved").is(text);
+        assertThat(other.register("s", text, type).id()).isEqualTo(7);
+        other.register("s", "{}", type).fails(409, "level to NONE", "cycle");
+        other.put("/config/s", "{'compatibility':'NONE'}").json();
+        other.register("s", text.replace("anyOf", "oneOf"), type).json();
+        other.register("s", "{}", type).json();
+    }
 }

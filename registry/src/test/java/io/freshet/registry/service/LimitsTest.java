@@ -76,7 +76,7 @@ class LimitsTest extends RegistryFixture {
         Client slowClient =
                 open(new Dispatcher(host(node), new Parsers(type -> slow), Limits.WAIT_TIME, Limits.REQUEST_TIME));
 
-        slowClient.register("s", "'double'").fails(42209, "more than 10 s");
+        slowClient.register("s", "'double'").fails(50002, "more than 10 s. Retry");
     }
 
     @Test

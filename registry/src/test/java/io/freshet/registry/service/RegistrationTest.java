@@ -4,6 +4,7 @@ package io.freshet.registry.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -189,5 +190,57 @@ class RegistrationTest extends RegistryFixture {
                 .json();
         client.register("s", "'string'", "'metadata':{'properties':{'major':'1'}}")
                 .fails(409, "version 1");
+    }
+
+    @Test
+    void oneNameCannotStandForTwoVersions() {
+        client.register("m", record("M", A)).json();
+        client.register("m", record("M", A, OPTIONAL_B)).json();
+        client.register("p", holder("P", "M"), reference("M", "m", 1)).json();
+        client.register("q", holder("Q", "M"), reference("M", "m", 2)).json();
+        client.register("r", holder("Q", "M"), reference("m.avsc", "m", 2)).json();
+        String both = "'references':[{'name':'P','subject':'p','version':1},{'name':'Q','subject':'q','version':1}]";
+
+        client.register("s", "['P','Q']", both).fails(42201, "version 1 of subject 'm' and version 2");
+        client.register("s", "['P','Q']", both.replace("'q'", "'r'")).fails(42201);
+        client.post("/compatibility/subjects/s/versions", "['P','Q']", both).fails(42201);
+        client.importSchema("s", "['P','Q']", both + ",'id':70").json();
+        assertThat(client.register("s", "['P','Q']", both).id()).isEqualTo(70);
+    }
+
+    @Test
+    void aLaterVersionOfAProtobufImportMayReplaceAnEarlierOne() {
+        String type = "'schemaType':'PROTOBUF'";
+        client.register("m", "message M {}", type).json();
+        client.register("m", "message M { optional int32 a = 1; }", type).json();
+        client.register("p", "import 'm'; message P {}", type + "," + reference("m", "m", 1))
+                .json();
+        String later = "{'name':'m','subject':'m','version':2}";
+        String earlier = "{'name':'p','subject':'p','version':1}";
+        String text = "import 'm'; import 'p'; message S {}";
+
+        client.register("s", text, type + ",'references':[" + earlier + "," + later + "]")
+                .fails(42201, "for both");
+        client.register("s", text, type + ",'references':[" + later + "," + earlier + "]")
+                .json();
+    }
+
+    @Test
+    void aSubjectIsNotServedTheCommentsOfAnother() {
+        String type = "'schemaType':'PROTOBUF'";
+        List<String> texts = List.of("message M {} // first", "message M {} /* second */", "message M {}");
+        for (String text : texts) {
+            int id = client.register("s" + texts.indexOf(text), text, type).id();
+            assertThat(client.get("/schemas/ids/" + id + "/schema").body()).isEqualTo(text);
+            assertThat(client.register("copy" + id, text, type).id()).isEqualTo(id);
+            assertThat(client.register("s0", text, type).id()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void anUnusedJsonDefinitionNeedNotBeASchema() {
+        client.register("s", "{'$defs':{'note':'text'}}", "'schemaType':'JSON'").json();
+        client.register("t", "{'$defs':{'note':'text'},'$ref':'#/$defs/note'}", "'schemaType':'JSON'")
+                .fails(42201, "must be a schema");
     }
 }

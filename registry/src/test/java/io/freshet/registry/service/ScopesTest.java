@@ -12,7 +12,7 @@ class ScopesTest extends RegistryFixture {
     @Test
     void eachContextHasItsOwnIds() {
         client.register("s", "'int'").json();
-        assertThat(client.register(":.c:s", "'long'").id()).isEqualTo(1);
+        client.importSchema(":.c:s", "'long'", "'id':1").json();
         assertThat(client.post("/contexts/.c/subjects/t/versions", "'string'", "")
                         .id())
                 .isEqualTo(2);
@@ -29,6 +29,28 @@ class ScopesTest extends RegistryFixture {
         other.get("/contexts/.c/subjects?offset=1&limit=5").is("[':.c:t']");
         assertThat(other.get("/schemas?subjectPrefix=:.c:&limit=-1").json().findValuesAsText("id"))
                 .containsExactly("1", "2");
+    }
+
+    @Test
+    void aNewIdIsUnusedInAllContexts() {
+        assertThat(client.register("s", "'int'").id()).isEqualTo(1);
+        assertThat(other.register(":.c:s", "'long'").id()).isEqualTo(2);
+        assertThat(client.register("t", "'string'").id()).isEqualTo(3);
+        client.put("/contexts/.full/schemas/max-id", "{'maxId':2147483647}").json();
+        assertThat(client.register("u", "'bytes'").id()).isEqualTo(4);
+    }
+
+    @Test
+    void theSubjectOutranksTheDefaultContextUnlessItIsAmbiguous() {
+        client.register("logins", "'int'").json();
+        client.importSchema(":.eu:s", "'long'", "'id':1").json();
+        client.importSchema(":.copy:s", "'long'", "'id':1").json();
+        client.get("/schemas/ids/1/schema?subject=s").is("'long'");
+        client.get("/schemas/ids/1/schema?subject=unknown").is("'int'");
+
+        client.importSchema(":.us:s", "'string'", "'id':1").json();
+        client.get("/schemas/ids/1?subject=s").fails(40403, "ambiguous", ".eu, .us");
+        client.get("/contexts/:.:/schemas/ids/1/schema?subject=s").is("'int'");
     }
 
     @Test

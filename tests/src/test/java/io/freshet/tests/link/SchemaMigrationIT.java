@@ -67,8 +67,8 @@ class SchemaMigrationIT {
         send("PUT", from + "/config", "{'compatibility':'FULL'}");
         send(
                 "POST",
-                from + "/subjects/:.eu:a%2Fb/versions",
-                "{'schema':'\\'int\\'','metadata':{'properties':{'owner':'x'}},"
+                from + "/subjects/:.eu:a%2Fb/versions?import=true",
+                "{'id':1,'schema':'\\'int\\'','metadata':{'properties':{'owner':'x'}},"
                         + "'ruleSet':{'domainRules':[{'name':'r','kind':'CONDITION','mode':'WRITE','type':'CEL','expr':'true'}]}}");
         schemas(0, from, "register", "gone", file("Gone", ""));
         send("DELETE", from + "/subjects/gone", "");
