@@ -100,6 +100,21 @@ class BuiltInSchemasIT {
                 ByteBuffer.allocate(6).put((byte) 0).putInt(id).put((byte) 14).array());
     }
 
+    /** A record whose one field is the integer 9, with the GUID of a version in its header. */
+    private static ProducerRecord<byte[], byte[]> nine(String topic, JsonNode version) {
+        UUID guid = UUID.fromString(version.path("guid").asText());
+        ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topic, new byte[] {18});
+        record.headers()
+                .add(
+                        SchemaId.VALUE_HEADER,
+                        ByteBuffer.allocate(SchemaId.MAX_BYTES)
+                                .put((byte) 1)
+                                .putLong(guid.getMostSignificantBits())
+                                .putLong(guid.getLeastSignificantBits())
+                                .array());
+        return record;
+    }
+
     @Test
     void aTableUsesAndProtectsItsSchemas() throws Exception {
         clients.createTopic(
@@ -110,22 +125,11 @@ class BuiltInSchemasIT {
         int foreign = accepted(register("salaries-value", order("confidential", "int")))
                 .path("id")
                 .asInt();
-        UUID guid = UUID.fromString(own.path("guid").asText());
         try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {
             for (int id : List.of(foreign, -1, 0, 999, own.path("id").asInt(), shared)) {
                 producer.send(seven("orders", id)).get();
             }
-            ProducerRecord<byte[], byte[]> withHeader = new ProducerRecord<>("orders", new byte[] {18});
-            withHeader
-                    .headers()
-                    .add(
-                            SchemaId.VALUE_HEADER,
-                            ByteBuffer.allocate(SchemaId.MAX_BYTES)
-                                    .put((byte) 1)
-                                    .putLong(guid.getMostSignificantBits())
-                                    .putLong(guid.getLeastSignificantBits())
-                                    .array());
-            producer.send(withHeader).get();
+            producer.send(nine("orders", own)).get();
         }
         await().atMost(TIMEOUT).untilAsserted(() -> {
             JsonNode table = JSON.readTree(server.text("/api/tables/orders"));
@@ -190,6 +194,7 @@ class BuiltInSchemasIT {
         clients.createTopic("planned", 1, table);
         await().atMost(TIMEOUT).until(() -> server.status("/api/tables/planned") == 200);
         assertThat(register("planned-value", "\"string\"").body()).contains("not an object");
+        assertThat(register(":.eu:planned-value", "\"string\"").body()).contains("not an object");
         table.put("table.schema.registry", "http://" + server.http() + "/registry/contexts/.other");
         clients.createTopic("external", 1, table);
         accepted(register("external-value", "\"string\""));
@@ -217,6 +222,55 @@ class BuiltInSchemasIT {
                     .until(() -> producer.send(seven("moved", id)).get().hasOffset());
         }
         alter("moved", key, AlterConfigOp.OpType.DELETE, "");
+    }
+
+    @Test
+    void aPolicyRejectsAmbiguousIdsAndContextsThatBypassAReadOnlySubject() throws Exception {
+        String url = "http://" + server.http() + "/registry";
+        Map<String, String> registries =
+                Map.of("own", "built-in", "external", url, "selected", url + "/contexts/:.:", "aliased", "built-in");
+        importSchema("logins-value", 2, "logins");
+        for (Map.Entry<String, String> topic : registries.entrySet()) {
+            clients.createTopic(
+                    topic.getKey(),
+                    1,
+                    Map.of(
+                            "table.value.format",
+                            "avro",
+                            "table.schema.policy",
+                            "full",
+                            "table.schema.registry",
+                            topic.getValue()));
+            String subject = topic.getKey() + "-value";
+            importSchema(subject, 1, "dollars");
+            importSchema(subject, 3, "unapproved");
+            importSchema(":.eu:" + subject, 1, "euros");
+            importSchema(":.eu:" + subject, 2, "cents");
+            accepted(send("PUT", "/mode/:.eu:" + subject, "{\"mode\": \"READONLY\"}"));
+        }
+        accepted(send("PUT", "/config/aliased-value", "{\"alias\": \":.eu:aliased-value\"}"));
+
+        try (KafkaProducer<byte[], byte[]> producer = clients.producer(Map.of())) {
+            for (String topic : List.of("own", "external")) {
+                producer.send(seven(topic, 2)).get();
+                assertThatThrownBy(() -> producer.send(seven(topic, 1)).get()).hasMessageContaining("ambiguous");
+                assertThatThrownBy(() -> producer.send(seven(topic, 3)).get()).hasMessageContaining("read-only");
+            }
+            producer.send(seven("selected", 1)).get();
+            producer.send(seven("aliased", 1)).get();
+            for (String topic : registries.keySet()) {
+                JsonNode bypass = accepted(register(":.dev:" + topic + "-value", order("bypass", "int")));
+                assertThatThrownBy(() -> producer.send(nine(topic, bypass)).get())
+                        .hasMessageContaining("a context that the topic does not use");
+            }
+        }
+    }
+
+    private void importSchema(String subject, int id, String field) throws Exception {
+        accepted(send(
+                "POST",
+                "/subjects/" + subject + "/versions?import=true",
+                JSON.writeValueAsString(Map.of("id", id, "schema", order(field, "int")))));
     }
 
     private void alter(String topic, String key, AlterConfigOp.OpType type, String value) throws Exception {

@@ -11,6 +11,9 @@ import io.freshet.common.table.RegistryAddress;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Sends single requests to one registry. Thread-safe. */
 interface RegistryConnection {
@@ -19,8 +22,15 @@ interface RegistryConnection {
 
     RegistryHttp.Response get(String path, Duration timeout) throws RegistryHttp.Failure;
 
+    /** The prefix of the context that the URL selects, which is an empty string for the default context. */
+    default Optional<String> context() {
+        return Optional.empty();
+    }
+
     /** A registry that a user has chosen. */
     record External(RegistryAddress address, RegistryCredentials credentials) implements RegistryConnection {
+        private static final Pattern CONTEXT_PATH = Pattern.compile("/contexts/:?\\.?([^/:]*):?/*$");
+
         External(RegistryAddress address) {
             this(address, new RegistryCredentials(address, Clock.system()));
         }
@@ -28,6 +38,12 @@ interface RegistryConnection {
         @Override
         public String name() {
             return "The schema registry " + address;
+        }
+
+        @Override
+        public Optional<String> context() {
+            Matcher path = CONTEXT_PATH.matcher(address.url().getPath());
+            return path.find() ? Optional.of(Subjects.prefix("." + path.group(1))) : Optional.empty();
         }
 
         @Override

@@ -43,6 +43,14 @@ final class RegistryRequests {
         this.timeout = timeout;
     }
 
+    RegistryRequests withoutRetries() {
+        return new RegistryRequests(connection, () -> true, timeout);
+    }
+
+    RegistryConnection connection() {
+        return connection;
+    }
+
     Duration timeout() {
         return timeout;
     }

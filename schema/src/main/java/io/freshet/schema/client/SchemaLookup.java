@@ -2,12 +2,13 @@
 package io.freshet.schema.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.table.SchemaId;
 import io.freshet.schema.Invalid;
 import io.freshet.schema.RegisteredSchema;
 import io.freshet.schema.RegisteredSchema.Reference;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The requests for one schema and its references, and the bytes and the time that they have used. Not thread-safe. */
 final class SchemaLookup {
@@ -28,7 +30,6 @@ final class SchemaLookup {
     /** The successful requests of one lookup may together take this many timeouts. */
     private static final int TIMEOUTS_PER_LOOKUP = 3;
 
-    private static final int MAX_CONTEXTS = 100;
     private static final Set<String> TYPES = Set.of("AVRO", "PROTOBUF", "JSON");
 
     private final RegistryRequests requests;
@@ -46,11 +47,69 @@ final class SchemaLookup {
     }
 
     RegisteredSchema byId(SchemaId id, String subject) {
-        JsonNode schema = (id.guid() == null
-                        ? getWithSubject("/schemas/ids/" + id, subject, SchemaLookup::isSchema)
-                        : get("/schemas/guids/" + id, SchemaLookup::isSchema))
+        List<RegisteredSchema> meanings = meanings(id, subject);
+        if (meanings.size() > 1) {
+            throw ambiguous(id, subject);
+        }
+        return meanings.get(0);
+    }
+
+    /** The different schemas that the ID can stand for in a record of the subject; not empty. */
+    List<RegisteredSchema> meanings(SchemaId id, String subject) {
+        SubjectContexts contexts = contexts(subject);
+        if (id.guid() != null) {
+            return ofGuid(id, contexts);
+        }
+        List<RegisteredSchema> own = ofSubject(id, contexts, contexts.candidates());
+        if (!own.isEmpty()) {
+            return own;
+        }
+        JsonNode schema = getWithSubject("/schemas/ids/" + id, subject, SchemaLookup::isSchema)
                 .orElseThrow(() -> noSchema(id));
-        return resolve(schema, schema.path("references").isEmpty() ? "" : context(schema, id, subject));
+        return List.of(resolve(schema, schema.path("references").isEmpty() ? "" : context(schema, id, subject)));
+    }
+
+    private List<RegisteredSchema> ofSubject(SchemaId id, SubjectContexts contexts, List<String> candidates) {
+        return candidates.stream()
+                .filter(context -> contexts.has(context, id.id(), true))
+                .map(context -> {
+                    String path = "/schemas/ids/" + id + "?subject=" + Subjects.escape(context + contexts.subject());
+                    return resolve(get(path, SchemaLookup::isSchema).orElseThrow(() -> noSchema(id)), context);
+                })
+                .distinct()
+                .toList();
+    }
+
+    /** A GUID covers the names of the references. Only in the built-in registry does it also cover their targets. */
+    private List<RegisteredSchema> ofGuid(SchemaId id, SubjectContexts contexts) {
+        JsonNode schema = get("/schemas/guids/" + id, SchemaLookup::isSchema).orElseThrow(() -> noSchema(id));
+        if (schema.path("references").isEmpty()) {
+            return List.of(resolve(schema, ""));
+        }
+        List<JsonNode> ids =
+                getOptional("/schemas/guids/" + id + "/ids").valueStream().toList();
+        if (ids.isEmpty() && schema.hasNonNull("subject")) {
+            return List.of(
+                    resolve(schema, Subjects.context(schema.path("subject").asText())));
+        }
+        List<String> candidates = ids.size() == 1 ? List.of() : contexts.candidates();
+        List<JsonNode> possible = SubjectContexts.prefer(ids, one -> candidates.contains(contextOf(one)));
+        List<String> found =
+                SubjectContexts.prefer(
+                                possible,
+                                one -> contexts.has(
+                                        contextOf(one), one.path("id").asInt(), true))
+                        .stream()
+                        .map(SchemaLookup::contextOf)
+                        .toList();
+        if (found.isEmpty()) {
+            found = candidates.isEmpty() ? List.of("") : candidates;
+        }
+        return found.stream()
+                .limit(requests.connection() instanceof RegistryConnection.BuiltIn ? 1 : SubjectContexts.MAX_SEARCHED)
+                .map(context -> resolve(schema, context))
+                .distinct()
+                .toList();
     }
 
     RegisteredSchema latest(String subject) {
@@ -59,31 +118,70 @@ final class SchemaLookup {
         return resolve(schema, Subjects.context(schema.path("subject").asText(subject)));
     }
 
-    /** With their contexts. */
-    List<String> subjects(SchemaId id, String subject) {
-        List<String> subjects = new ArrayList<>();
-        if (id.guid() == null) {
-            getWithSubject("/schemas/ids/" + id + "/versions", subject, JsonNode::isArray)
-                    .orElseThrow(() -> noSchema(id))
-                    .forEach(version -> subjects.add(version.path("subject").asText()));
-            return subjects;
+    boolean isRegisteredUnder(SchemaId id, String subject) {
+        SubjectContexts contexts = contexts(subject);
+        List<String> candidates = contexts.candidates();
+        List<String> found = id.guid() == null ? contextsOfId(id, contexts, candidates) : contextsOfGuid(id, subject);
+        List<String> permitted = found.isEmpty() ? List.of() : contexts.permitted(candidates);
+        if (!permitted.isEmpty() && found.stream().noneMatch(permitted::contains)) {
+            throw Invalid.because("Schema " + id + " is in a context that the topic does not use: subject " + subject
+                    + " is read-only in another context, or an alias or the registry's URL selects another context");
         }
-        JsonNode ids = get("/schemas/guids/" + id + "/ids", JsonNode::isArray)
-                .filter(found -> !found.isEmpty())
+        return !found.isEmpty();
+    }
+
+    private List<String> contextsOfId(SchemaId id, SubjectContexts contexts, List<String> candidates) {
+        String subject = contexts.subject();
+        if (candidates.size() > 1 && ofSubject(id, contexts, candidates).size() > 1) {
+            throw ambiguous(id, subject);
+        }
+        List<String> found = candidates.stream()
+                .filter(context -> contexts.has(context, id.id(), false))
+                .toList();
+        if (!found.isEmpty()) {
+            return found;
+        }
+        JsonNode versions = getWithSubject("/schemas/ids/" + id + "/versions", subject, JsonNode::isArray)
                 .orElseThrow(() -> noSchema(id));
-        for (int i = 0; i < Math.min(ids.size(), MAX_CONTEXTS); i++) {
-            String context = ":" + ids.get(i).path("context").asText(".") + ":";
-            String path = "/schemas/ids/" + ids.get(i).path("id").asInt() + "/versions";
-            get(path + "?subject=" + Subjects.escape(context), JsonNode::isArray)
-                    .ifPresent(versions -> versions.forEach(
-                            version -> subjects.add(version.path("subject").asText())));
-        }
-        return subjects;
+        return named(versions, subject)
+                .map(name -> contexts.selected().orElse(Subjects.context(name)))
+                .toList();
+    }
+
+    private List<String> contextsOfGuid(SchemaId id, String subject) {
+        return get("/schemas/guids/" + id + "/ids", JsonNode::isArray)
+                .filter(found -> !found.isEmpty())
+                .orElseThrow(() -> noSchema(id))
+                .valueStream()
+                .limit(SubjectContexts.MAX_SEARCHED)
+                .filter(one -> {
+                    String path = "/schemas/ids/" + one.path("id").asInt() + "/versions?subject="
+                            + Subjects.escape(":" + one.path("context").asText(".") + ":");
+                    return get(path, JsonNode::isArray)
+                            .flatMap(versions -> named(versions, subject).findAny())
+                            .isPresent();
+                })
+                .map(SchemaLookup::contextOf)
+                .toList();
+    }
+
+    private static Stream<String> named(JsonNode versions, String subject) {
+        return versions.valueStream()
+                .map(version -> version.path("subject").asText())
+                .filter(name -> Subjects.withoutContext(name).equals(subject));
+    }
+
+    private static String contextOf(JsonNode idOfGuid) {
+        return Subjects.prefix(idOfGuid.path("context").asText("."));
+    }
+
+    private SubjectContexts contexts(String subject) {
+        return new SubjectContexts(subject, requests.connection().context(), this::getOptional);
     }
 
     /** Older registries do not return the subject with a schema, and may lack the endpoint that lists its subjects. */
     private String context(JsonNode schema, SchemaId id, String subject) {
-        if (schema.hasNonNull("subject") || id.guid() != null) {
+        if (schema.hasNonNull("subject")) {
             return Subjects.context(schema.path("subject").asText(""));
         }
         String path = "/schemas/ids/" + id + "/versions?deleted=true&subject=" + Subjects.escape(subject);
@@ -98,6 +196,8 @@ final class SchemaLookup {
         if (!TYPES.contains(type)) {
             throw Invalid.because("The schema has an unknown type; it must be AVRO, PROTOBUF or JSON");
         }
+        references.clear();
+        referenceCount = 0;
         addReferences(schema, context);
         return new RegisteredSchema(type, schema.path("schema").asText(), List.copyOf(references.values()));
     }
@@ -149,12 +249,31 @@ final class SchemaLookup {
     }
 
     private Optional<JsonNode> get(String path, Predicate<JsonNode> isExpected) {
+        requireTimeLeft();
+        return count(requests.get(path, isExpected));
+    }
+
+    private JsonNode getOptional(String path) {
+        requireTimeLeft();
+        RegistryRequests.Result result;
+        try {
+            result = requests.getIfSupported(path, body -> true);
+        } catch (FreshetException e) {
+            // The built-in registry's form of a 403: in this context, the ID belongs to another topic.
+            if (e.kind() != ErrorKind.INVALID && e.kind() != ErrorKind.DENIED) {
+                throw e;
+            }
+            return MissingNode.getInstance();
+        }
+        return count(result).orElse(MissingNode.getInstance());
+    }
+
+    private void requireTimeLeft() {
         long maxNanos = requests.timeout().toNanos() * TIMEOUTS_PER_LOOKUP;
         if (totalNanos > maxNanos) {
             throw requests.unavailable("took more than " + TimeUnit.NANOSECONDS.toMillis(maxNanos)
                     + " ms to return a schema with its references");
         }
-        return count(requests.get(path, isExpected));
     }
 
     private Optional<JsonNode> count(RegistryRequests.Result result) {
@@ -176,6 +295,13 @@ final class SchemaLookup {
 
     private static FreshetException noSchema(SchemaId id) {
         return Invalid.because("The schema registry has no schema with " + (id.guid() == null ? "ID " : "GUID ") + id);
+    }
+
+    private static FreshetException ambiguous(SchemaId id, String subject) {
+        return Invalid.because("Schema " + id
+                + " is ambiguous: it stands for different schemas in several contexts of subject " + subject
+                + ". Select the topic's context: set table.schema.registry to the registry's URL"
+                + " with /contexts/.NAME, or with /contexts/:.: for the default context");
     }
 
     private static FreshetException tooManyReferences() {

@@ -6,6 +6,7 @@ import io.freshet.common.table.RegistryAddress;
 import io.freshet.common.table.SchemaId;
 import io.freshet.schema.RegisteredSchema;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Fetches schemas from a registry. While the registry is unavailable the caller waits, so that records are neither lost nor treated as
@@ -40,7 +41,7 @@ public final class SchemaRegistry {
     }
 
     /**
-     * INVALID if there is no schema with this ID, or if it exceeds a limit.
+     * INVALID if there is no schema with this ID, if the ID is ambiguous, or if the schema exceeds a limit.
      *
      * @param subject that the schema is expected under, such as {@code orders-value}; it selects the context of the ID
      */
@@ -48,10 +49,14 @@ public final class SchemaRegistry {
         return new SchemaLookup(requests).byId(id, subject);
     }
 
-    /** Whether the schema is a version of {@code subject}, in whichever context; INVALID if there is no such schema. */
+    /** The schemas that {@link #byId} chooses from. It does not retry. */
+    List<RegisteredSchema> meanings(SchemaId id, String subject) {
+        return new SchemaLookup(requests.withoutRetries()).meanings(id, subject);
+    }
+
+    /** Whether the schema is a version of {@code subject}; INVALID if it is missing, ambiguous, or in a context that the topic does not use. */
     public boolean isRegisteredUnder(SchemaId id, String subject) {
-        return new SchemaLookup(requests)
-                .subjects(id, subject).stream().map(Subjects::withoutContext).anyMatch(subject::equals);
+        return new SchemaLookup(requests).isRegisteredUnder(id, subject);
     }
 
     /** The latest schema of {@code subject}; INVALID if there is none, or if it exceeds a limit. */

@@ -15,6 +15,11 @@ final class Subjects {
         return subject.substring(0, end + 1);
     }
 
+    /** The prefix with which a registry lists the subjects of a context such as {@code .staging}. */
+    static String prefix(String context) {
+        return context.equals(".") ? "" : ":" + context + ":";
+    }
+
     static String withoutContext(String subject) {
         return subject.substring(context(subject).length());
     }

@@ -16,6 +16,7 @@ import io.freshet.schema.RegisteredSchema;
 import io.freshet.schema.TextBudget;
 import io.freshet.schema.avro.AvroSchemas;
 import io.freshet.schema.avro.AvroText;
+import io.freshet.schema.client.Revalidation;
 import io.freshet.schema.protobuf.ProtobufMessages;
 import io.freshet.schema.protobuf.ProtobufText;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads records by the schemas of a registry. */
 public final class SchemaTexts implements RecordTexts {
@@ -37,9 +39,10 @@ public final class SchemaTexts implements RecordTexts {
     private static final long INVALID_NS = TimeUnit.SECONDS.toNanos(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private final Clock clock = Clock.system();
+    private final Clock clock;
+    private final Revalidation revalidation;
     private final RegistryClients clients = new RegistryClients(TIMEOUT);
-    private final Map<Id, Reader> readers = new LinkedHashMap<>();
+    private final Map<Id, Cached> readers = new LinkedHashMap<>();
     private final Map<SchemaSource, Failure> silent = new LinkedHashMap<>();
 
     /** Binary data often looks like a schema ID, and each lookup of a missing ID waits for the metadata quorum. */
@@ -54,6 +57,17 @@ public final class SchemaTexts implements RecordTexts {
 
     private record Failure(FreshetException why, long untilNs) {}
 
+    private record Cached(RegisteredSchema schema, Reader reader, long verifiedNs) {}
+
+    public SchemaTexts() {
+        this(Clock.system());
+    }
+
+    SchemaTexts(Clock clock) {
+        this.clock = clock;
+        revalidation = new Revalidation(clock);
+    }
+
     @Override
     public Text read(SchemaSource registry, String subject, byte[] bytes) {
         SchemaId id = SchemaId.at(ByteBuffer.wrap(bytes));
@@ -67,9 +81,9 @@ public final class SchemaTexts implements RecordTexts {
 
     /** One question at a time: while a registry is slow, others would only ask it the same. */
     private synchronized Reader reader(Id id) {
-        Reader known = readers.get(id);
+        Cached known = cached(id);
         if (known != null) {
-            return known;
+            return known.reader;
         }
         invalid.values().removeIf(old -> clock.nanoTime() - old.untilNs >= 0);
         Failure failure = invalid.getOrDefault(id, silent.get(id.registry));
@@ -85,7 +99,7 @@ public final class SchemaTexts implements RecordTexts {
                 readers.clear();
                 schemaCharacters = schema.length();
             }
-            readers.put(id, read);
+            readers.put(id, new Cached(schema, read, clock.nanoTime()));
             if (readers.size() > REMEMBERED) {
                 readers.remove(readers.keySet().iterator().next());
             }
@@ -101,6 +115,18 @@ public final class SchemaTexts implements RecordTexts {
         } catch (StackOverflowError e) {
             throw Invalid.because("The schema is nested too deeply");
         }
+    }
+
+    private @Nullable Cached cached(Id id) {
+        Cached known = readers.get(id);
+        if (known != null && revalidation.isDue(known.verifiedNs)) {
+            if (!revalidation.isValid(clients.of(id.registry), id.schema, id.subject, known.schema)) {
+                readers.remove(id);
+                return null;
+            }
+            readers.put(id, new Cached(known.schema, known.reader, clock.nanoTime()));
+        }
+        return known;
     }
 
     static Reader reader(RegisteredSchema schema, Supplier<TextBudget> budgets) {

@@ -124,6 +124,22 @@ class RegistryDialectsTest {
     }
 
     @Test
+    void theReferencesOfAGuidAreResolvedInTheContextOfTheSubject() {
+        SchemaId id = new SchemaId(-1, new UUID(1, 2));
+        responses.put(
+                "/schemas/guids/" + id,
+                "{'schema': 'box', 'references': [{'name': 'a', 'subject': 'size', 'version': 1}]}");
+        responses.put("/schemas/guids/" + id + "/ids", "[{'context': '.', 'id': 4}, {'context': '.us', 'id': 9}]");
+        responses.put("/schemas/ids/9/versions?deleted=true&subject=:.us:t-value", "[{'subject': ':.us:t-value'}]");
+        responses.put("/subjects/size/versions/1?deleted=true", "{'schema': 'meters'}");
+        responses.put("/subjects/:.us:size/versions/1?deleted=true", "{'schema': 'feet'}");
+
+        assertThat(client(url()).byId(id, "t-value").references())
+                .containsExactly(new RegisteredSchema.Reference("a", "feet"));
+        assertThatThrownBy(() -> client(url()).byId(id, "u-value")).hasMessageContaining("ambiguous");
+    }
+
+    @Test
     void aGuidIsMissingInARegistryWithoutGuidsButNotBehindAWrongUrl() {
         SchemaId id = new SchemaId(-1, new UUID(1, 2));
         assertThatThrownBy(() -> client(url()).byId(id, "t-value")).hasMessageContaining("no schema with GUID");

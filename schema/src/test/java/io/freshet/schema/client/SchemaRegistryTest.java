@@ -60,6 +60,10 @@ class SchemaRegistryTest {
                     List<String> head =
                             in.lines().takeWhile(line -> !line.isEmpty()).toList();
                     String path = head.get(0).split(" ", -1)[1];
+                    if (path.endsWith("/contexts")) {
+                        write(socket.getOutputStream(), OK + "[]");
+                        continue;
+                    }
                     paths.add(path);
                     headers.addAll(head);
                     responder.respond(path, socket.getOutputStream());

@@ -73,6 +73,18 @@ public final class TestRegistry implements AutoCloseable {
         return guid;
     }
 
+    /** Gives the ID a second meaning for the subject, in the context {@code .other}. */
+    public synchronized void reuseInOtherContext(int id, String subject, String schema) {
+        String qualified = ":.other:" + subject;
+        answers.put("/contexts", JSON.createArrayNode().add(".").add(".other"));
+        answers.put(
+                "/schemas/ids/" + id + "?subject=" + qualified,
+                JSON.createObjectNode().put("schema", schema));
+        answers.put(
+                "/schemas/ids/" + id + "/versions?deleted=true&subject=" + qualified,
+                JSON.createArrayNode().add(JSON.createObjectNode().put("subject", qualified)));
+    }
+
     /** Says that the newest schema of {@code subject} uses another one's first version. */
     public synchronized void refer(String subject, String name, String otherSubject) {
         ((ObjectNode) Objects.requireNonNull(answers.get("/subjects/" + subject + "/versions/latest")))
@@ -86,7 +98,8 @@ public final class TestRegistry implements AutoCloseable {
     private void answer(HttpExchange exchange) throws IOException {
         JsonNode answer;
         synchronized (this) {
-            answer = answers.get(exchange.getRequestURI().getPath());
+            String path = exchange.getRequestURI().getPath();
+            answer = answers.getOrDefault(path + "?" + exchange.getRequestURI().getQuery(), answers.get(path));
         }
         boolean isFailing = failures.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
         int status = isFailing ? 503 : answer == null ? 404 : 200;

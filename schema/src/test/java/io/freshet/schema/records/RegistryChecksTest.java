@@ -11,6 +11,8 @@ import io.freshet.common.registry.RegistryService;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.table.SchemaChecks.Rule;
 import io.freshet.common.table.SchemaSource;
+import io.freshet.schema.client.TestRegistry;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -67,6 +69,26 @@ class RegistryChecksTest implements Clock {
                 .hasMessageContaining("The built-in schema registry is unavailable (no quorum)")
                 .isInstanceOfSatisfying(
                         FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.UNAVAILABLE)));
+    }
+
+    @Test
+    void thePolicyAndTheConsoleNoticeASecondMeaningOfACachedId() throws IOException {
+        try (TestRegistry registry = new TestRegistry()) {
+            int id = registry.register("t-value", "AVRO", "\"int\"");
+            Rule external = new Rule(new SchemaSource.External(registry.url()), "t-value", false);
+            SchemaTexts texts = new SchemaTexts(this);
+            byte[] value = {0, 0, 0, 0, 1, 2};
+            assertThat(texts.read(external.registry(), "t-value", value).json()).isEqualTo("1");
+            await().ignoreExceptions().until(() -> checks.problem(external, ByteBuffer.wrap(value)) == null);
+
+            registry.reuseInOtherContext(id, "t-value", "\"string\"");
+            nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+
+            assertThatThrownBy(() -> texts.read(external.registry(), "t-value", value))
+                    .hasMessageContaining("ambiguous");
+            await().untilAsserted(() ->
+                    assertThat(checks.problem(external, ByteBuffer.wrap(value))).contains("ambiguous"));
+        }
     }
 
     @Override

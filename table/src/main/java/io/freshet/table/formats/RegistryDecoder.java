@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.table.SchemaId;
 import io.freshet.schema.RegisteredSchema;
+import io.freshet.schema.client.Revalidation;
 import io.freshet.schema.client.SchemaRegistry;
 import io.freshet.table.columns.Unfit;
 import io.freshet.table.columns.ValueSchema;
@@ -32,7 +33,8 @@ final class RegistryDecoder implements Decoder {
     /** How long a missing schema counts as missing, so that a run of bad records does not cost a request each. */
     private static final long RECHECK_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Clock clock = Clock.system();
+    private final Clock clock;
+    private final Revalidation revalidation;
     private final SchemaRegistry registry;
     private final SchemaReader reader;
     private final Part part;
@@ -79,6 +81,18 @@ final class RegistryDecoder implements Decoder {
     }
 
     RegistryDecoder(SchemaRegistry registry, SchemaReader reader, Part part, TypeMapping mapping, SeenSchemas seen) {
+        this(registry, reader, part, mapping, seen, Clock.system());
+    }
+
+    RegistryDecoder(
+            SchemaRegistry registry,
+            SchemaReader reader,
+            Part part,
+            TypeMapping mapping,
+            SeenSchemas seen,
+            Clock clock) {
+        this.clock = clock;
+        this.revalidation = new Revalidation(clock);
         this.seen = seen;
         this.registry = registry;
         this.reader = reader;
@@ -101,7 +115,7 @@ final class RegistryDecoder implements Decoder {
         if (id == null) {
             throw Unfit.because(SchemaId.MISSING);
         }
-        Schema schema = byId.get(id);
+        Schema schema = cached(id);
         if (schema == null || (schema.registered == null && isDue(schema))) {
             schema = fetch(() -> registry.byId(id, part.subject), null);
             cache(id, schema);
@@ -122,6 +136,18 @@ final class RegistryDecoder implements Decoder {
 
     private String wrongType(RegisteredSchema schema) {
         return "The schema has type " + schema.type() + ", not " + reader.schemaType();
+    }
+
+    private @Nullable Schema cached(SchemaId id) {
+        Schema schema = byId.get(id);
+        if (schema != null && schema.registered != null && revalidation.isDue(schema.fetchedNs)) {
+            if (!revalidation.isValid(registry, id, part.subject, schema.registered)) {
+                byId.remove(id);
+                return null;
+            }
+            byId.put(id, new Schema(schema.registered, schema.decoder, schema.problem, clock.nanoTime()));
+        }
+        return schema;
     }
 
     private void cache(SchemaId id, Schema schema) {

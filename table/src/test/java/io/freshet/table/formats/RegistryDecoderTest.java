@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.common.runtime.Clock;
 import io.freshet.common.table.RegistryAddress;
 import io.freshet.common.table.SchemaId;
 import io.freshet.schema.client.SchemaRegistry;
@@ -19,17 +20,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class RegistryDecoderTest {
+class RegistryDecoderTest implements Clock {
     private static final String TWO_MESSAGES =
             "syntax = \"proto3\"; message A { int32 a = 1; } message B { string b = 7; }";
 
     private TestRegistry registry;
+    private long nanos;
 
     @BeforeEach
     void open() throws IOException {
@@ -113,5 +116,37 @@ class RegistryDecoderTest {
         registry.register("s", "JSON", "{\"properties\": {\"a\": {\"type\": \"string\"}}}");
 
         await().until(() -> !Objects.equals(values.decode(value).schema(), first));
+    }
+
+    @Test
+    void aCachedSchemaOutlivesAnOutageButNotASecondMeaning() {
+        int id = registry.register("t-key", "AVRO", "\"long\"");
+        Decoder keys = new RegistryDecoder(
+                new SchemaRegistry(RegistryAddress.parse(registry.url()), () -> true),
+                SchemaReaders.of(ColumnFormat.avro, true, true),
+                Part.keys("t"),
+                TypeMapping.V2,
+                new SeenSchemas(),
+                this);
+        byte[] key = {0, 0, 0, 0, 1, 6};
+        assertThat(keys.decode(key).value()).isEqualTo(3L);
+
+        registry.fail(1);
+        nanos += TimeUnit.MINUTES.toNanos(1);
+        assertThat(keys.decode(key).value()).isEqualTo(3L);
+
+        registry.reuseInOtherContext(id, "t-key", "\"int\"");
+        nanos += TimeUnit.MINUTES.toNanos(1);
+        assertThatThrownBy(() -> keys.decode(key)).hasMessageContaining("ambiguous");
+    }
+
+    @Override
+    public long wallMs() {
+        return 0;
+    }
+
+    @Override
+    public long nanoTime() {
+        return nanos;
     }
 }

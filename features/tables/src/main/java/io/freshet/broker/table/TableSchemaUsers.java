@@ -64,8 +64,7 @@ final class TableSchemaUsers implements SchemaUsers {
             Map<String, String> settings = TableKeys.settings(
                     image.configs().configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
             TopicSubjects subjects = new TopicSubjects(topic, settings);
-            Optional<String> need = need(subjects, TopicSubjects.unqualified(qualified))
-                    .or(() -> need(subjects, TopicSubjects.withoutContext(qualified)));
+            Optional<String> need = need(subjects, TopicSubjects.unqualified(qualified));
             if (need.isPresent()) {
                 return need;
             }

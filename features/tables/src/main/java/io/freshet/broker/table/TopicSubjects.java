@@ -25,14 +25,14 @@ record TopicSubjects(String topic, Map<String, String> settings) {
     }
 
     boolean isOfKeys(String subject) {
-        return isBuiltIn() && hasSchemas(KEY_FORMAT) && subject.equals(topic + "-key");
+        return isBuiltIn() && hasSchemas(KEY_FORMAT) && withoutContext(subject).equals(topic + "-key");
     }
 
     boolean isOfValues(String subject) {
         String latestOf = unqualified(setting("table.schema.subject"));
         return isBuiltIn()
                 && hasSchemas(VALUE_FORMAT)
-                && subject.equals(latestOf.isEmpty() ? topic + "-value" : latestOf);
+                && (latestOf.isEmpty() ? withoutContext(subject).equals(topic + "-value") : subject.equals(latestOf));
     }
 
     /** A Debezium table without a key format can read its keys like its values. */
@@ -42,7 +42,7 @@ record TopicSubjects(String topic, Map<String, String> settings) {
                         && hasSchemas(VALUE_FORMAT)
                         && setting(KEY_FORMAT).isEmpty()
                         && readsKeysLikeValues()
-                        && subject.equals(topic + "-key"));
+                        && withoutContext(subject).equals(topic + "-key"));
     }
 
     private boolean readsKeysLikeValues() {
@@ -59,7 +59,7 @@ record TopicSubjects(String topic, Map<String, String> settings) {
     }
 
     /** A lookup by ID finds a topic's subject in any context. */
-    static String withoutContext(String subject) {
+    private static String withoutContext(String subject) {
         return subject.startsWith(":.") ? subject.substring(subject.indexOf(':', 1) + 1) : subject;
     }
 

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.schema.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Finds the contexts of a topic's subject, each as its {@linkplain Subjects#prefix prefix}. A registry that is asked for an ID picks one
+ * context, and does not report that another has the ID too.
+ *
+ * @param selected the context of the registry's URL
+ * @param get returns a missing node for a path that does not exist, is not supported or is not readable
+ */
+record SubjectContexts(String subject, Optional<String> selected, Function<String, JsonNode> get) {
+    static final int MAX_SEARCHED = 100;
+
+    /** Those that the topic's records may come from; empty if the registry has only the default context. */
+    List<String> candidates() {
+        if (selected.isPresent()) {
+            return List.of(selected.get());
+        }
+        List<String> all = texts("/contexts").stream()
+                .filter(name -> name.startsWith("."))
+                .map(Subjects::prefix)
+                .toList();
+        if (all.stream().allMatch(String::isEmpty)) {
+            return List.of();
+        }
+        String alias = get.apply("/config/" + escaped("")).path("alias").asText("");
+        if (!alias.isEmpty()) {
+            return List.of(alias.startsWith(":.:") ? "" : Subjects.context(alias));
+        }
+        List<String> listed = texts("/subjects?deleted=true&subjectPrefix=" + escaped(":*:")).stream()
+                .filter(name -> Subjects.withoutContext(name).equals(subject))
+                .map(Subjects::context)
+                .distinct()
+                .toList();
+        // The registry may lack the wildcard, or a link may copy the subject only when its ID is requested.
+        return listed.isEmpty() ? all.stream().limit(MAX_SEARCHED).toList() : listed;
+    }
+
+    /** Whether the subject has a version with this ID in the context. */
+    boolean has(String context, int id, boolean includesDeleted) {
+        return get.apply("/schemas/ids/" + id + "/versions?" + (includesDeleted ? "deleted=true&" : "") + "subject="
+                        + escaped(context))
+                .valueStream()
+                .anyMatch(version -> version.path("subject").asText().equals(context + subject));
+    }
+
+    /** A read-only subject excludes the writable ones, because any producer of the topic can create those. */
+    List<String> permitted(List<String> candidates) {
+        return prefer(
+                candidates,
+                context -> get.apply("/mode/" + escaped(context) + "?defaultToGlobal=true")
+                                .path("mode")
+                                .asText()
+                                .startsWith("READONLY")
+                        && !texts("/subjects/" + escaped(context) + "/versions").isEmpty());
+    }
+
+    /** Those that match, or all if none does. */
+    static <T> List<T> prefer(List<T> all, Predicate<T> condition) {
+        List<T> preferred =
+                all.size() < 2 ? all : all.stream().filter(condition).toList();
+        return preferred.isEmpty() ? all : preferred;
+    }
+
+    private List<String> texts(String path) {
+        return get.apply(path).valueStream().map(JsonNode::asText).toList();
+    }
+
+    private String escaped(String context) {
+        return Subjects.escape(context + subject);
+    }
+}
