@@ -195,7 +195,7 @@ class ClusterTablesIT {
     void tablesThatWaitForTheirRegistryOnAllThreadsLetAnotherGoOn() throws Exception {
         HttpServer registry = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         Set<String> asked = ConcurrentHashMap.newKeySet();
-        registry.createContext("/", request -> {
+        registry.createContext("/schemas/", request -> {
             asked.add(request.getRequestURI().getPath());
             request.sendResponseHeaders(503, -1);
             request.close();
