@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.link.schemas;
 
+import io.freshet.broker.feature.SubjectTopics;
 import io.freshet.broker.link.state.Link;
 import io.freshet.broker.link.state.LinkedTopic;
 import io.freshet.broker.link.state.Links;
@@ -39,7 +40,7 @@ record LinkedSubjects(Supplier<Links> links) implements SchemaUsers {
         return Stream.of("-key", "-value")
                 .filter(subject::endsWith)
                 .findFirst()
-                .map(suffix -> links.get().topic(subject.substring(0, subject.length() - suffix.length())));
+                .map(suffix -> links.get().topic(SubjectTopics.topicOf(subject)));
     }
 
     @Override
