@@ -9,6 +9,7 @@ import io.freshet.common.table.SchemaId;
 import io.freshet.schema.Invalid;
 import io.freshet.schema.RegisteredSchema;
 import io.freshet.schema.RegisteredSchema.Reference;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,20 +62,35 @@ final class SchemaLookup {
             return ofGuid(id, contexts);
         }
         List<RegisteredSchema> own = ofSubject(id, contexts, contexts.candidates());
+        if (own.isEmpty()) {
+            own = inContexts(id, subject, contexts.withTopicRecordName(id.id()).stream());
+        }
         if (!own.isEmpty()) {
             return own;
         }
         JsonNode schema = getWithSubject("/schemas/ids/" + id, subject, SchemaLookup::isSchema)
                 .orElseThrow(() -> noSchema(id));
-        return List.of(resolve(schema, schema.path("references").isEmpty() ? "" : context(schema, id, subject)));
+        RegisteredSchema chosen =
+                resolve(schema, schema.path("references").isEmpty() ? "" : context(schema, id, subject));
+        // Any topic can use a subject that is named after a record.
+        List<RegisteredSchema> shared = inContexts(
+                id, subject, contexts.withRecordName(id.id(), "").stream().filter(context -> !context.isEmpty()));
+        return Stream.concat(Stream.of(chosen), shared.stream()).distinct().toList();
     }
 
     private List<RegisteredSchema> ofSubject(SchemaId id, SubjectContexts contexts, List<String> candidates) {
-        return candidates.stream()
-                .filter(context -> contexts.has(context, id.id(), true))
-                .map(context -> {
-                    String path = "/schemas/ids/" + id + "?subject=" + Subjects.escape(context + contexts.subject());
-                    return resolve(get(path, SchemaLookup::isSchema).orElseThrow(() -> noSchema(id)), context);
+        return inContexts(
+                id, contexts.subject(), candidates.stream().filter(context -> contexts.has(context, id.id(), true)));
+    }
+
+    private List<RegisteredSchema> inContexts(SchemaId id, String subject, Stream<String> contexts) {
+        return contexts.map(context -> {
+                    String path = "/schemas/ids/" + id + "?subject=";
+                    // The second form is for registries that treat the subject as a filter.
+                    JsonNode schema = get(path + Subjects.escape(context + subject), SchemaLookup::isSchema)
+                            .or(() -> get(path + Subjects.escape(context), SchemaLookup::isSchema))
+                            .orElseThrow(() -> noSchema(id));
+                    return resolve(schema, context);
                 })
                 .distinct()
                 .toList();
@@ -176,7 +192,9 @@ final class SchemaLookup {
     }
 
     private SubjectContexts contexts(String subject) {
-        return new SubjectContexts(subject, requests.connection().context(), this::getOptional);
+        Map<String, JsonNode> responses = new HashMap<>();
+        return new SubjectContexts(
+                subject, requests.connection().context(), path -> responses.computeIfAbsent(path, this::getOptional));
     }
 
     /** Older registries do not return the subject with a schema, and may lack the endpoint that lists its subjects. */
@@ -299,7 +317,7 @@ final class SchemaLookup {
 
     private static FreshetException ambiguous(SchemaId id, String subject) {
         return Invalid.because("Schema " + id
-                + " is ambiguous: it stands for different schemas in several contexts of subject " + subject
+                + " is ambiguous: it stands for different schemas in several contexts for subject " + subject
                 + ". Select the topic's context: set table.schema.registry to the registry's URL"
                 + " with /contexts/.NAME, or with /contexts/:.: for the default context");
     }

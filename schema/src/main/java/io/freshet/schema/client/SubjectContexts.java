@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds the contexts of a topic's subject, each as its {@linkplain Subjects#prefix prefix}. A registry that is asked for an ID picks one
@@ -17,8 +19,39 @@ import java.util.function.Predicate;
 record SubjectContexts(String subject, Optional<String> selected, Function<String, JsonNode> get) {
     static final int MAX_SEARCHED = 100;
 
+    private static final String RECORD_NAME = "(?!key$|value$|.*\\.proto$)[^-:]+";
+
     /** Those that the topic's records may come from; empty if the registry has only the default context. */
     List<String> candidates() {
+        List<String> all = selectable();
+        if (all.size() < 2) {
+            return all;
+        }
+        List<String> listed = texts("/subjects?deleted=true&subjectPrefix=" + escaped(":*:")).stream()
+                .filter(name -> Subjects.withoutContext(name).equals(subject))
+                .map(Subjects::context)
+                .distinct()
+                .toList();
+        // The registry may lack the wildcard, or a link may copy the subject only when its ID is requested.
+        return listed.isEmpty() ? all : listed;
+    }
+
+    /** Those in which the ID has a subject {@code TOPIC-RECORD}. */
+    List<String> withTopicRecordName(int id) {
+        return withRecordName(id, subject.substring(0, subject.lastIndexOf('-') + 1));
+    }
+
+    /** Those in which the ID has a subject that consists of the prefix and the name of a record. */
+    List<String> withRecordName(int id, String prefix) {
+        return selectable().stream()
+                .filter(context -> subjects(context, id, true)
+                        .anyMatch(Pattern.compile(Pattern.quote(context + prefix) + RECORD_NAME)
+                                .asMatchPredicate()))
+                .toList();
+    }
+
+    /** The one that the URL or an alias selects, or else all; empty if the registry has only the default context. */
+    private List<String> selectable() {
         if (selected.isPresent()) {
             return List.of(selected.get());
         }
@@ -33,28 +66,32 @@ record SubjectContexts(String subject, Optional<String> selected, Function<Strin
         if (!alias.isEmpty()) {
             return List.of(alias.startsWith(":.:") ? "" : Subjects.context(alias));
         }
-        List<String> listed = texts("/subjects?deleted=true&subjectPrefix=" + escaped(":*:")).stream()
-                .filter(name -> Subjects.withoutContext(name).equals(subject))
-                .map(Subjects::context)
+        return Stream.concat(Stream.of(""), all.stream())
                 .distinct()
+                .limit(MAX_SEARCHED)
                 .toList();
-        // The registry may lack the wildcard, or a link may copy the subject only when its ID is requested.
-        return listed.isEmpty() ? all.stream().limit(MAX_SEARCHED).toList() : listed;
     }
 
     /** Whether the subject has a version with this ID in the context. */
     boolean has(String context, int id, boolean includesDeleted) {
+        return subjects(context, id, includesDeleted).anyMatch((context + subject)::equals);
+    }
+
+    private Stream<String> subjects(String context, int id, boolean includesDeleted) {
         return get.apply("/schemas/ids/" + id + "/versions?" + (includesDeleted ? "deleted=true&" : "") + "subject="
                         + escaped(context))
                 .valueStream()
-                .anyMatch(version -> version.path("subject").asText().equals(context + subject));
+                .map(version -> version.path("subject").asText());
     }
 
-    /** A read-only subject excludes the writable ones, because any producer of the topic can create those. */
+    /**
+     * A read-only subject excludes the writable ones, because any producer of the topic can create those. The mode of a whole named
+     * context does not count: it may be an archive or a copy.
+     */
     List<String> permitted(List<String> candidates) {
         return prefer(
                 candidates,
-                context -> get.apply("/mode/" + escaped(context) + "?defaultToGlobal=true")
+                context -> get.apply("/mode/" + escaped(context) + "?defaultToGlobal=" + context.isEmpty())
                                 .path("mode")
                                 .asText()
                                 .startsWith("READONLY")

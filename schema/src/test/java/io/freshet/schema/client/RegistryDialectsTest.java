@@ -112,6 +112,39 @@ class RegistryDialectsTest {
     }
 
     @Test
+    void anIdUnderARecordNameInAnotherContextIsAmbiguous() {
+        String versions = "/schemas/ids/1/versions?deleted=true&subject=:.eu:t-value";
+        responses.put("/contexts", "['.', '.eu']");
+        responses.put("/schemas/ids/1", "{'schema': 'login'}");
+        responses.put("/schemas/ids/1?subject=:.eu:", "{'schema': 'order'}");
+        for (String unrelated : List.of("u-value", "t-key", "t-2-shop.Order", "shop.proto")) {
+            responses.put(versions, "[{'subject': ':.eu:" + unrelated + "'}]");
+            assertThat(client(url()).byId(ONE, "t-value").text()).isEqualTo("login");
+        }
+
+        responses.put(versions, "[{'subject': ':.eu:t-shop.Order'}]");
+        assertThat(client(url()).byId(ONE, "t-value").text()).isEqualTo("order");
+
+        responses.put(versions, "[{'subject': ':.eu:shop.Order'}]");
+        assertThatThrownBy(() -> client(url()).byId(ONE, "t-value")).hasMessageContaining("ambiguous");
+        responses.put("/contexts/:.:/schemas/ids/1", "{'schema': 'login'}");
+        assertThat(client(url() + "/contexts/:.:").byId(ONE, "t-value").text()).isEqualTo("login");
+    }
+
+    @Test
+    void aReadOnlyArchiveDoesNotExcludeTheDefaultContext() {
+        responses.put("/contexts", "['.', '.old']");
+        responses.put("/schemas/ids/1/versions?subject=t-value", "[{'subject': 't-value'}]");
+        responses.put("/subjects/:.old:t-value/versions", "[1]");
+        responses.put("/mode/:.old:t-value?defaultToGlobal=true", "{'mode': 'READONLY'}");
+        assertThat(client(url()).isRegisteredUnder(ONE, "t-value")).isTrue();
+
+        responses.put("/mode/:.old:t-value?defaultToGlobal=false", "{'mode': 'READONLY'}");
+        assertThatThrownBy(() -> client(url()).isRegisteredUnder(ONE, "t-value"))
+                .hasMessageContaining("read-only");
+    }
+
+    @Test
     void aGuidIsResolvedInEachOfItsContexts() {
         SchemaId id = new SchemaId(-1, new UUID(1, 2));
         responses.put("/schemas/guids/" + id, "{'schema': 'global'}");
