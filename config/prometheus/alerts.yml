@@ -148,6 +148,13 @@ groups:
         annotations:
           summary: "The table for topic {{ $labels.topic }} is paused"
           description: freshet table info shows the reason and the fix. Retention of the topic waits.
+      - alert: FreshetTableIncomplete
+        expr: freshet_table_dead_letters > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The table for topic {{ $labels.topic }} has {{ $value | humanize }} dead letters"
+          description: Its rows are missing or outdated. freshet table info shows the fix.
       - alert: FreshetTableWithoutPublisher
         expr: max(freshet_table_without_publisher) > 0
         for: 5m

@@ -20,6 +20,9 @@ public interface CommitListener {
     /** Somebody else has moved the table's offsets first; the records are read again. */
     default void conflicted() {}
 
+    /** Reports how many dead letters the table has, when the publisher starts and after each commit. */
+    default void deadLetters(long count) {}
+
     default void entered(Stage stage) {}
 
     /** Comes during a long update of the key index, and at the end of each update. */

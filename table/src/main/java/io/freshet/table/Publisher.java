@@ -125,7 +125,7 @@ public final class Publisher {
                     corrections.give(clock, isStopped);
                     position = stream.read();
                 }
-                settle(position);
+                settle(position, listener);
                 Rewrites.align(table);
                 if (TypeMapping.of(table) != mapping) { // after a rewrite, or its rollback
                     mapping = TypeMapping.of(table);
@@ -159,7 +159,7 @@ public final class Publisher {
                 }
                 isDone = written.get().isLast() && next.isPresent();
                 position = next.isPresent() ? next.get() : stream.read();
-                settle(position);
+                settle(position, listener);
                 Optional<FreshetException> blocker = log.blocker();
                 if (blocker.isPresent() && next.isPresent() && !isDone) {
                     throw blocker.get(); // after the commit, so that skipping the batch skips nothing else
@@ -221,10 +221,11 @@ public final class Publisher {
     }
 
     /** Dead letters follow the commit that has counted them. */
-    private void settle(TablePosition position) {
+    private void settle(TablePosition position, CommitListener listener) {
         position.head()
                 .ifPresent(head ->
                         deadLetters.settle(stream, head, randomness.nextUuid().toString()));
+        listener.deadLetters(position.head().map(deadLetters::remaining).orElse(0L));
     }
 
     /** The position after the commit; empty if another publisher was faster. */

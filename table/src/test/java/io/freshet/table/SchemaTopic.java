@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class SchemaTopic implements AutoCloseable {
     final TestRegistry registry = new TestRegistry();
     final PublishedTopic published;
-    private final Warehouse warehouse;
+    final Warehouse warehouse;
 
     SchemaTopic(Path directory, String keyFormat, String valueFormat, TypeMapping mapping) throws IOException {
         warehouse = Warehouse.create(directory);

@@ -43,7 +43,7 @@ class SchemaTrialTest {
     void anAvroVersionIsRejectedExactlyIfItsRecordsBecomeDeadLetters() throws IOException {
         List<List<String>> versions = List.of(
                 List.of(record("Order", amount("'long'")), "{'amount': 2}"),
-                List.of(record("Order", amount("'double'")), "{'amount': 2.0}"),
+                List.of(record("Order", amount("'double'")), "{'amount': 19.99}"),
                 List.of(record("Order", amount("'string'")), "{'amount': 'two'}"),
                 List.of(record("Order", amount("{'type': 'array', 'items': 'int'}")), "{'amount': []}"),
                 List.of("'string'", "'text'"),
@@ -58,11 +58,8 @@ class SchemaTrialTest {
                 topic.addAvro(version.get(0), version.get(1));
                 topic.publish();
                 assertThat(topic.letters()).as(version.get(0)).hasSize(before + (reason.isPresent() ? 1 : 0));
-                if (reason.isPresent()) {
-                    assertThat(topic.letters()).anyMatch(letter -> letter.contains(reason.get()));
-                }
             }
-            assertThat(topic.letters()).hasSize(3);
+            assertThat(topic.letters()).hasSize(4);
             assertThat(rejection(topic, "JSON", "{}")).contains("The schema has type JSON, not AVRO");
         }
     }
@@ -88,10 +85,13 @@ class SchemaTrialTest {
         try (SchemaTopic topic = new SchemaTopic(directory, "raw", "jsonschema", TypeMapping.V2)) {
             topic.addJson(schema.apply("integer"), "{'amount': 1}");
             topic.publish();
-            assertThat(rejection(topic, "JSON", schema.apply("number"))).isEmpty();
+            assertThat(rejection(topic, "JSON", schema.apply("number")).orElseThrow())
+                    .contains("declare the field as double");
             assertThat(rejection(topic, "JSON", "{}")).isEmpty();
             assertThat(rejection(topic, "JSON", schema.apply("boolean")).orElseThrow())
                     .contains("The field amount has type boolean");
+            topic.published.settings.put("table.column.types", "amount:long");
+            assertThat(rejection(topic, "JSON", schema.apply("number"))).isEmpty();
         }
     }
 

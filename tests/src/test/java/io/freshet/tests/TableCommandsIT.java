@@ -36,12 +36,16 @@ class TableCommandsIT {
     private SmallServer server;
 
     /** Only the commands for key indexes call the writer, so the other tests save the start of its process. */
-    private void start(boolean hasWriterProcess) throws Exception {
+    private void startServer(boolean hasWriterProcess) throws Exception {
         server = SmallServer.start(
                 folder.resolve("data"),
                 0,
                 WalDevices.ofThisMachine(),
                 Map.of("table.writer.process", Boolean.toString(hasWriterProcess)));
+    }
+
+    private void start(boolean hasWriterProcess) throws Exception {
+        startServer(hasWriterProcess);
         new Clients(server.bootstrap())
                 .createTopic(
                         TOPIC, 1, Map.of("table.enable", "true", "table.value.format", "json", "table.lag.ms", "500"));
@@ -87,6 +91,35 @@ class TableCommandsIT {
 
     private void awaitSound(String sum) {
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(run("verify")).contains("Sound: " + sum));
+    }
+
+    private void awaitDeadLetters(int count) {
+        await().atMost(PATIENCE)
+                .until(() -> server.text("/metrics")
+                        .contains("freshet_table_dead_letters{topic=\"orders\"} " + count + ".0"));
+    }
+
+    @Test
+    void deadLettersAreReportedAcrossARestartUntilTheyAreReplayed() throws Exception {
+        start(false);
+        write("{\"id\": 1}", "{\"id\": \"2\"}");
+        awaitDeadLetters(1);
+        server.close();
+        startServer(false);
+        assertThat(run("info")).contains(" incomplete ", "1 record is a dead letter", "table rewrite --topic orders");
+        awaitDeadLetters(1);
+
+        try (Admin admin = new Clients(server.bootstrap()).admin()) {
+            AlterConfigOp declare =
+                    new AlterConfigOp(new ConfigEntry("table.column.types", "id:long"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC), List.of(declare)))
+                    .all()
+                    .get();
+        }
+        await().atMost(PATIENCE).until(() -> run("dlq replay").contains("1 became rows"));
+        assertThat(run("info")).contains(" published ");
+        awaitDeadLetters(0);
     }
 
     @Test

@@ -86,7 +86,7 @@ class TablesGuideST {
                     .toURL()
                     .openStream()) {
                 JsonNode summary = new ObjectMapper().readTree(response).path("summary");
-                assertThat(summary.path("status").asText()).as("%s", summary).isEqualTo("published");
+                assertThat(summary.path("status").asText()).as("%s", summary).isIn("published", "incomplete");
                 assertThat(summary.path("waiting").asLong(-1)).as("%s", summary).isZero();
             }
         });

@@ -250,6 +250,7 @@ final class OwnMeters {
                         freshet_table_event_to_visible_seconds | topic | Histogram, per commit, of the age of the oldest record, based on its timestamp
                         freshet_table_paused | topic | 1 if the table needs operator action or an operator paused it; `freshet table info` shows the reason
                         freshet_table_stalled | topic | 1 if the table does not advance although the broker keeps retrying; `freshet table info` shows the reason
+                        freshet_table_dead_letters | topic | Records that are dead letters instead of rows, until they are repaired or deleted; NaN until the broker has opened the table
                         freshet_table_without_publisher | | Tables that no broker publishes, plus those assigned to this broker while its table service cannot start
                         freshet_table_rows_total | topic | Rows committed
                         freshet_table_commits_total | topic | Commits that added rows or skipped offset gaps

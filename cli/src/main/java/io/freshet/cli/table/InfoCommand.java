@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "info",
         description = "Shows the status of the tables that the cluster publishes (table.enable), the reason if one is"
-                + " paused or stalled, and which query engines can read them.",
+                + " incomplete, paused or stalled, and which query engines can read them.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class InfoCommand implements Callable<Integer> {

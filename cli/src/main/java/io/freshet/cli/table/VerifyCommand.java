@@ -11,6 +11,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.table.IndexStatus;
 import io.freshet.table.IndexCheck;
+import io.freshet.table.LetterCheck;
 import io.freshet.table.TableRange;
 import io.freshet.table.TableReport;
 import io.freshet.table.TableReport.IndexReport;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Option;
             "Reads every row of a table and verifies that each offset is accounted for exactly once: as a row, a"
                     + " replaced row, a dead letter, a skipped record, a gap or a lost record.",
             "With --bootstrap-server, also compares the table with each record that is still in the topic.",
-            "For an upsert table, also compares the publisher's key index with the table.",
+            "For an upsert table, also compares the publisher's key index with the table, and reports dead letters"
+                    + " as a problem.",
             "Exit codes: 0 the table is valid, 1 problems were found, 2 could not run."
         },
         mixinStandardHelpOptions = true,
@@ -115,7 +117,7 @@ final class VerifyCommand implements Callable<Integer> {
                             ? rows
                             : rows.withBuiltIn(topic -> builtIn.requireUsedBy(topic, cluster.orElseThrow())));
             return IndexCheck.addTo(
-                    report,
+                    LetterCheck.addTo(report, warehouse, which.name()),
                     warehouse,
                     which.name(),
                     topic -> isLocal

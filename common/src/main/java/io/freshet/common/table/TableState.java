@@ -6,10 +6,10 @@ package io.freshet.common.table;
  *
  * @param table its name in the catalog
  * @param location where its files are; empty if there is no table yet
- * @param status {@code new}, {@code published}, {@code indexing} (it waits for its key index),
+ * @param status {@code new}, {@code published}, {@code incomplete} (it has dead letters), {@code indexing} (it waits for its key index),
  *     {@code paused} (an operator has to act) or {@code stalled} (it does not advance,
  *     and the broker keeps retrying)
- * @param reason why and since when it is indexing, paused or stalled; otherwise empty
+ * @param reason why it is incomplete, indexing, paused or stalled; otherwise empty
  * @param rows that were published so far
  * @param committedAtMs time of the last commit; 0 if there is none
  */

@@ -22,7 +22,7 @@ final class DeclaredFiller extends Filler {
         this.path = path;
         this.isJson = isJson;
         this.rules = rules;
-        column = new SimpleFiller(type, path, false);
+        column = new SimpleFiller(type, path, false, true);
     }
 
     /** The declared type may hold more than the one that the decoder had in mind. */

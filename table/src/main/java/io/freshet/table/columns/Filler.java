@@ -33,7 +33,7 @@ abstract class Filler {
                         of(type.asMapType().fields().get(1), path, below, names, rules),
                         ColumnRules.DEFAULT);
             case DATE, TIME, TIMESTAMP -> new TimeFiller(type, path, null, years(rules));
-            default -> new SimpleFiller(type, path, column.fieldId() < 0);
+            default -> new SimpleFiller(type, path, column.fieldId() < 0, false);
         };
     }
 

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.columns;
 
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.time.temporal.Temporal;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Type.TypeID;
 import org.jspecify.annotations.Nullable;
 
 /** Relations between the primitive type of a column and that of a field. */
-final class Promotions {
+public final class Promotions {
     private Promotions() {}
 
     /** Whether the column, widened if necessary, holds the values of the field with the same meaning. */
@@ -24,7 +27,7 @@ final class Promotions {
         };
     }
 
-    /** Avro promotes strings to bytes and back, in UTF-8. Null for other types. */
+    /** Avro promotes strings to bytes and back, in UTF-8. A string column also takes numbers and booleans. Null for other types. */
     static @Nullable UnaryOperator<@Nullable Object> conversion(Type column, Type field) {
         if (column.typeId() == TypeID.BINARY && field.typeId() == TypeID.STRING) {
             return value ->
@@ -33,7 +36,26 @@ final class Promotions {
         if (column.typeId() == TypeID.STRING && field.typeId() == TypeID.BINARY) {
             return value -> value instanceof ByteBuffer bytes ? text(bytes) : value;
         }
+        if (column.typeId() == TypeID.STRING
+                && (Widening.isNumeric(field.typeId()) || field.typeId() == TypeID.BOOLEAN)) {
+            return value -> value instanceof Number || value instanceof Boolean ? asText(value) : value;
+        }
         return null;
+    }
+
+    /** What a string column holds for a value of another type: a string or an {@link Inexact}. Null if the value is not a scalar. */
+    public static @Nullable Object asText(Object value) {
+        if (value instanceof ByteBuffer bytes) {
+            return text(bytes);
+        }
+        if (value instanceof BigDecimal number
+                && number.scale() >= 0
+                && number.scale() <= Widening.MAX_DECIMAL_DIGITS) {
+            return number.toPlainString();
+        }
+        return value instanceof Number || value instanceof Boolean || value instanceof Temporal || value instanceof UUID
+                ? JsonText.ofScalar(value)
+                : null;
     }
 
     private static Object text(ByteBuffer bytes) {

@@ -12,17 +12,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Fills a column of a primitive type other than a date or time. */
 final class SimpleFiller extends Filler {
+    /** The scale of the column for decimals whose schema has no scale, or more digits than a column can have. */
+    private static final int WIDE_SCALE = 18;
+
     private final Type type;
     private final TypeID typeId;
     private final String path;
     private final boolean isNew;
+    private final boolean isDeclared;
 
     /** @param isNew whether the table does not have the column yet, so that its type can still change */
-    SimpleFiller(Type type, String path, boolean isNew) {
+    SimpleFiller(Type type, String path, boolean isNew, boolean isDeclared) {
         this.type = type;
         this.typeId = type.typeId();
         this.path = path;
         this.isNew = isNew;
+        this.isDeclared = isDeclared;
     }
 
     @Override
@@ -31,6 +36,8 @@ final class SimpleFiller extends Filler {
             case INTEGER -> !(value instanceof Long number) || number == number.intValue();
             case LONG -> !isNew || value instanceof Long || !(value instanceof Number);
             case DECIMAL -> !isNew || value instanceof BigDecimal || !(value instanceof Number);
+            // Only a schema may send other scalars here. Without one, 5 and "5" would be indistinguishable.
+            case STRING -> !(value instanceof Number || value instanceof Boolean);
             default -> true;
         };
     }
@@ -43,10 +50,28 @@ final class SimpleFiller extends Filler {
             throw Unfit.mismatch(path, InferredType.nameOf(value), type);
         }
         if (held instanceof Inexact inexact) {
+            if (!isDeclared && isOutgrownBy(value, inexact)) {
+                throw Unfit.field(
+                        path,
+                        "has more digits than its column of type " + type + "; " + Unfit.redeclare("a wider type"));
+            }
             exact.add(inexact.exact());
             return inexact.nearest();
         }
         return held;
+    }
+
+    /** Whether the column loses digits of a number that a wider column would hold. */
+    private boolean isOutgrownBy(Object value, Inexact held) {
+        boolean isFloatingPoint =
+                (value instanceof Double || value instanceof Float) && Double.isFinite(((Number) value).doubleValue());
+        if (type instanceof DecimalType decimal) {
+            boolean isRounded = value instanceof BigDecimal && held.nearest() != null;
+            return decimal.precision() < Widening.MAX_DECIMAL_DIGITS
+                    ? isRounded || isFloatingPoint
+                    : isRounded && decimal.scale() < WIDE_SCALE;
+        }
+        return (typeId == TypeID.INTEGER || typeId == TypeID.LONG) && (isFloatingPoint || value instanceof BigDecimal);
     }
 
     /** Null if the value is of another kind. */
@@ -59,7 +84,7 @@ final class SimpleFiller extends Filler {
             case DOUBLE ->
                 value instanceof Double ? value : value instanceof Number number ? Numbers.toDouble(number) : null;
             case DECIMAL -> value instanceof Number number ? Numbers.toDecimal(number, (DecimalType) type) : null;
-            case STRING -> value instanceof String text ? Text.requireWhole(text, path) : null;
+            case STRING -> value instanceof String text ? Text.requireWhole(text, path) : Promotions.asText(value);
             case BINARY -> value instanceof ByteBuffer ? value : null;
             case FIXED -> value instanceof ByteBuffer bytes ? fixed(bytes) : null;
             case UUID -> value instanceof String text ? uuid(text) : value instanceof UUID ? value : null;

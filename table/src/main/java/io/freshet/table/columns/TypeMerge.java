@@ -24,16 +24,28 @@ import org.jspecify.annotations.Nullable;
 public final class TypeMerge {
     private final ColumnRules rules;
     private final Set<String> times;
+    private final Mode mode;
 
     /** New columns whose types come from values. Values do not override the type that a schema gives. */
     private final Set<Integer> guessed = new HashSet<>();
 
     private int lastId;
 
+    /** What happens if a column cannot hold all values of a schema, and Iceberg cannot widen it. */
+    public enum Mode {
+        /** The column takes the values that it can hold. */
+        WRITE,
+        /** The schema is rejected. */
+        TRIAL,
+        /** The column gets the type that a rewrite must give it. The result cannot be committed. */
+        REWRITE
+    }
+
     /** @param times the paths of fields that are partitioned by time */
-    public TypeMerge(ColumnRules rules, Set<String> times) {
+    public TypeMerge(ColumnRules rules, Set<String> times, Mode mode) {
         this.rules = rules;
         this.times = times;
+        this.mode = mode;
     }
 
     /** {@code have} with the columns for the fields of a value; INVALID if that is impossible. */
@@ -228,9 +240,11 @@ public final class TypeMerge {
                 return declared.type();
             }
             boolean isTime = wanted.typeId() == TypeID.DATE || wanted.typeId() == TypeID.TIMESTAMP;
-            boolean needsTime = times.contains(place.path())
-                    || (rules.isLowercase() && times.contains(lowercasePath(place.path())));
-            return needsTime && !isTime ? Types.TimestampType.withZone() : wanted;
+            return needsTime(place) && !isTime ? Types.TimestampType.withZone() : wanted;
+        }
+
+        private boolean needsTime(Place place) {
+            return times.contains(place.path()) || (rules.isLowercase() && times.contains(lowercasePath(place.path())));
         }
 
         private static String lowercasePath(String path) {
@@ -296,6 +310,17 @@ public final class TypeMerge {
             }
             boolean isNew = want.isInferred() ? guessed.contains(column.fieldId()) : column.fieldId() < 0;
             Type wider = isNew ? Widening.ofNew(have, wanted) : Widening.ofExisting(have, wanted);
+            Type both = want.isInferred() || (wider != null && needsTime(place)) ? null : Widening.ofBoth(have, wanted);
+            if (both != null && !both.equals(wider)) {
+                if (mode == Mode.REWRITE || both.equals(have)) {
+                    wider = both;
+                } else if (mode == Mode.TRIAL) {
+                    throw Unfit.mismatch(place.path(), wanted, have, Unfit.redeclare(both.toString()));
+                } else if (wider == null) {
+                    throw Unfit.mismatch(
+                            place.path(), wanted, have, "run freshet table rewrite to change it to " + both);
+                }
+            }
             if (wider == null) {
                 throw Unfit.mismatch(place.path(), wanted, have);
             }

@@ -42,11 +42,14 @@ public final class Unfit {
 
     /** @param found the type of the field */
     static FreshetException mismatch(String path, Object found, Type column) {
+        return mismatch(path, found, column, redeclare("json or another type that holds both"));
+    }
+
+    static FreshetException mismatch(String path, Object found, Type column, String advice) {
         return field(
                 path,
                 "has type " + shortened(found.toString(), MAX_PART_LENGTH) + ", but its column has type "
-                        + shortened(column.toString(), MAX_PART_LENGTH) + "; "
-                        + redeclare("json or another type that holds both"));
+                        + shortened(column.toString(), MAX_PART_LENGTH) + "; " + advice);
     }
 
     /** The advice for a column whose type does not hold a value. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.columns;
 
+import java.util.List;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Type.TypeID;
 import org.apache.iceberg.types.Types;
@@ -14,6 +15,10 @@ final class Widening {
     /** Inferred for integers beyond 64 bits. */
     static final Type LARGE_INTEGER = DecimalType.of(MAX_DECIMAL_DIGITS, 0);
 
+    /** Each holds the values of those before it. A date is its midnight, and a time without a zone is in UTC. */
+    private static final List<Type> TIMES =
+            List.of(Types.DateType.get(), Types.TimestampType.withoutZone(), Types.TimestampType.withZone());
+
     private Widening() {}
 
     /** For a column of the table, which Iceberg can change in few ways. Null if it cannot hold such values. */
@@ -26,8 +31,8 @@ final class Widening {
         if (isFloatingPoint(from) && isFloatingPoint(to)) {
             return Types.DoubleType.get();
         }
-        if (have instanceof DecimalType first && want instanceof DecimalType second) {
-            return decimal(first, second, first.scale());
+        if (have instanceof DecimalType first && (to == TypeID.DECIMAL || isInteger(to))) {
+            return decimal(first, asDecimal(want), first.scale());
         }
         boolean isTime = from == TypeID.DATE || from == TypeID.TIME || from == TypeID.TIMESTAMP;
         boolean isConverted =
@@ -50,6 +55,36 @@ final class Widening {
             return decimal(first, second, Math.min(room, Math.max(first.scale(), second.scale())));
         }
         return ofExisting(have, want);
+    }
+
+    /** The type that holds all values of two schemas, even if only a rewrite can give it to a column. Null if either is nested. */
+    static @Nullable Type ofBoth(Type have, Type want) {
+        TypeID from = have.typeId();
+        TypeID to = want.typeId();
+        if (have.isNestedType() || want.isNestedType()) {
+            return null;
+        }
+        if (TIMES.contains(have) && TIMES.contains(want)) {
+            return TIMES.get(Math.max(TIMES.indexOf(have), TIMES.indexOf(want)));
+        }
+        if (!isNumeric(from) || !isNumeric(to)) {
+            return Types.StringType.get();
+        }
+        if (isFloatingPoint(to)) {
+            return Types.DoubleType.get();
+        }
+        if (isFloatingPoint(from) || isInteger(to)) {
+            return ofExisting(have, want);
+        }
+        DecimalType first = asDecimal(have);
+        DecimalType second = asDecimal(want);
+        return decimal(first, second, Math.max(first.scale(), second.scale()));
+    }
+
+    private static DecimalType asDecimal(Type type) {
+        return type instanceof DecimalType decimal
+                ? decimal
+                : DecimalType.of(type.typeId() == TypeID.INTEGER ? 10 : 19, 0);
     }
 
     private static Type decimal(DecimalType have, DecimalType want, int scale) {

@@ -82,6 +82,13 @@ public final class Rewrites {
         return table.properties().keySet().stream().anyMatch(name -> name.startsWith(PREFIX));
     }
 
+    /** Whether the latest rewrite changed a table property. */
+    public static boolean lastChanged(Table table, String property) {
+        List<Entry> entries = entries(DraftTable.operations(table).current());
+        return !entries.isEmpty()
+                && entries.get(entries.size() - 1).properties().containsKey(property);
+    }
+
     /** Whether {@code snapshot} installed a rewrite, as far as the table remembers. */
     public static boolean isOne(Table table, Snapshot snapshot) {
         return entries(DraftTable.operations(table).current()).stream()

@@ -29,6 +29,8 @@ final class RowColumns {
 
     private final Set<ValueSchema> knownValues = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Placements placements;
+    private final Set<String> times;
+    private final TypeMerge.Mode mode;
     private TypeMerge merge;
 
     /** With the columns of the records since the last {@link #grow}. */
@@ -37,10 +39,16 @@ final class RowColumns {
     private boolean hasChanged;
 
     RowColumns(GrowingTable table) {
+        this(table, table.timeColumns(), TypeMerge.Mode.WRITE);
+    }
+
+    RowColumns(GrowingTable table, Set<String> times, TypeMerge.Mode mode) {
+        this.times = times;
+        this.mode = mode;
         this.table = table;
-        placements = new Placements(table.timeColumns());
+        placements = new Placements(times);
         layout = RowLayout.of(table.table());
-        merge = new TypeMerge(layout.rules(), table.timeColumns());
+        merge = new TypeMerge(layout.rules(), times, mode);
     }
 
     /** The layout with the columns that records have needed so far. */
@@ -131,7 +139,7 @@ final class RowColumns {
         hasChanged = false;
         table.grow(layout.columns().row(), layout.columns().names());
         layout = RowLayout.of(table.table());
-        merge = new TypeMerge(layout.rules(), table.timeColumns());
+        merge = new TypeMerge(layout.rules(), times, mode);
         return true;
     }
 }

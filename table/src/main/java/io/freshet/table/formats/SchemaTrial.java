@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.registry.RegistryService;
 import io.freshet.schema.RegisteredSchema;
 import io.freshet.table.columns.GrowingTable;
+import io.freshet.table.columns.TypeMerge;
 import io.freshet.table.columns.Unfit;
 import io.freshet.table.columns.ValueSchema;
 import io.freshet.table.rows.RowLayout;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 public final class SchemaTrial {
     private SchemaTrial() {}
 
-    /** Why the table could not take any key or value of this schema, whatever its data; empty if it could. */
+    /** Why the table could not take all keys or values of this schema; empty if it could. */
     public static Optional<String> rejection(
             GrowingTable table, RowSettings settings, boolean isKey, RegisteredSchema schema) {
         Decoders decoders =
@@ -31,7 +32,7 @@ public final class SchemaTrial {
         }
         Optional<String> first = Optional.empty();
         for (Supplier<ValueSchema> type : types) {
-            RowColumns columns = new RowColumns(table);
+            RowColumns columns = new RowColumns(table, table.timeColumns(), TypeMerge.Mode.TRIAL);
             try {
                 Decoded empty = Decoded.withSchema(null, type.get());
                 RowLayout layout =

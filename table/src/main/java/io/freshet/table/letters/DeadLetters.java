@@ -25,10 +25,12 @@ import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.MetricsConfig;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.parquet.ParquetUtil;
+import org.apache.iceberg.util.PropertyUtil;
 import org.apache.iceberg.util.SnapshotUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -185,6 +187,28 @@ public final class DeadLetters {
                 .map(StreamHead::partitions)
                 .orElse(Map.of());
         return isSame(found, head.deadLetterProgress());
+    }
+
+    /** The letters that {@code head} has counted, without those that a user has deleted. Reads only metadata. */
+    public long remaining(StreamHead head) {
+        long counted = count(head.deadLetterProgress());
+        Table letters = counted == 0 ? null : find().orElse(null);
+        if (letters == null) {
+            return 0;
+        }
+        Optional<StreamHead> written = CommitStream.recorded(letters);
+        Snapshot snapshot = letters.currentSnapshot();
+        if (snapshot == null) {
+            return head.deadLetters().isPresent() ? counted : 0;
+        }
+        long stored = PropertyUtil.propertyAsLong(snapshot.summary(), SnapshotSummary.TOTAL_RECORDS_PROP, counted)
+                - PropertyUtil.propertyAsLong(snapshot.summary(), SnapshotSummary.TOTAL_POS_DELETES_PROP, 0);
+        long unsettled = written.map(own -> counted - count(own.partitions())).orElse(0L);
+        return Math.max(0, stored + unsettled);
+    }
+
+    private static long count(Map<Integer, PartitionProgress> partitions) {
+        return partitions.values().stream().mapToLong(PartitionProgress::rows).sum();
     }
 
     /** The table of letters; empty if there never were some. */

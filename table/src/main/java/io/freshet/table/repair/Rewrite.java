@@ -18,6 +18,7 @@ import io.freshet.table.commit.StreamHead;
 import io.freshet.table.commit.TablePosition;
 import io.freshet.table.formats.TypeMapping;
 import io.freshet.table.letters.DeadLetters;
+import io.freshet.table.letters.LetterFilter;
 import io.freshet.table.letters.LetterTable;
 import io.freshet.table.retype.ColumnChange;
 import io.freshet.table.retype.ColumnSurvey;
@@ -58,7 +59,7 @@ public final class Rewrite {
     private final LetterTable letterTable;
     private final DeadLetters letters;
     private final PublishSettings settings;
-    private final boolean skipsBadRecords;
+    private final BadRecords badRecords;
     private final Randomness randomness;
     private final Corrector corrector;
 
@@ -113,7 +114,7 @@ public final class Rewrite {
         corrector = new Corrector(table, letters, randomness);
         Map<String, String> all = new HashMap<>(PublishSettings.of(table));
         all.putAll(settings);
-        skipsBadRecords = RowSettings.of(all).badRecords() == BadRecords.skip;
+        badRecords = RowSettings.of(all).badRecords();
         // The draft's dead letters show which rows would be lost, whatever the policy.
         all.remove(RowSettings.ERRORS);
         all.remove(RowSettings.LAG_MS);
@@ -138,7 +139,7 @@ public final class Rewrite {
                     survey.add(some);
                 },
                 isStopped);
-        if (!isRead) {
+        if (!isRead || !addPending(survey, log, head.get(), isStopped)) {
             return Optional.empty();
         }
         long kept = RowScan.of(table, place -> !published.wasRead(place)).values().stream()
@@ -190,7 +191,7 @@ public final class Rewrite {
 
     /** Such a table has skipped offsets without a seek, so only the draft shows whether any become rows. */
     private boolean skipsRecords() {
-        return skipsBadRecords
+        return badRecords == BadRecords.skip
                 || (settings.rows().envelope() == Envelope.debezium
                         && settings.rows().mode() == TableMode.append);
     }
@@ -211,7 +212,7 @@ public final class Rewrite {
         StreamHead first = corrector.begin().head().orElseThrow();
         listener.accept("Reading the topic to find the column types");
         ColumnSurvey survey = ColumnSurvey.of(table, settings.rows());
-        if (!published(log, first).readAll(survey::add, isStopped)) {
+        if (!published(log, first).readAll(survey::add, isStopped) || !addPending(survey, log, first, isStopped)) {
             return Optional.empty();
         }
         TablePosition planned = corrector.begin();
@@ -243,8 +244,8 @@ public final class Rewrite {
                     return Optional.empty();
                 }
             }
-            RewriteCounts counts =
-                    new RewriteCounts(draft, letters, skipsBadRecords, claim.id() + "-" + randomness.nextUuid());
+            RewriteCounts counts = new RewriteCounts(
+                    draft, letters, badRecords == BadRecords.skip, claim.id() + "-" + randomness.nextUuid());
             StreamHead to = counts.head(now.head().orElseThrow(), claim.id());
             requireAccepted(accepted, rows, counts);
             if (skipsRecords()) {
@@ -263,6 +264,25 @@ public final class Rewrite {
             }
         }
         return Optional.empty();
+    }
+
+    /** Adds the records that may become rows after the rewrite; returns false if it was stopped. */
+    private boolean addPending(ColumnSurvey survey, TopicLog log, StreamHead head, BooleanSupplier isStopped) {
+        letterTable
+                .find()
+                .ifPresent(found ->
+                        LetterFilter.ALL.read(found, head.topic(), letter -> survey.addSchemaOf(letter.record())));
+        if (badRecords != BadRecords.halt) {
+            return true;
+        }
+        Map<Integer, PartitionProgress> unpublished = new HashMap<>();
+        log.ranges().forEach((partition, range) -> {
+            long next = head.partitions()
+                    .getOrDefault(partition, PartitionProgress.at(0))
+                    .next();
+            unpublished.put(partition, PartitionProgress.at(next).skippingTo(range.end()));
+        });
+        return new PublishedLog(log, unpublished).readAll(some -> some.forEach(survey::addSchemaOf), isStopped);
     }
 
     private static void requireAccepted(Accepted accepted, RewriteDraft.Rows rows, RewriteCounts counts) {

@@ -13,9 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param field as the table has it
  * @param name its full name, with dots
  * @param type the right one; null if records no longer fill the column
+ * @param isWidening whether the present values keep their meaning in the right type
  */
 public record ColumnChange(
-        NestedField field, String name, @Nullable Type type) {
+        NestedField field, String name, @Nullable Type type, boolean isWidening) {
+    public ColumnChange(NestedField field, String name, @Nullable Type type) {
+        this(field, name, type, false);
+    }
+
     public WrongColumn describe() {
         return new WrongColumn(name, describe(field.type()), type == null ? WrongColumn.NO_TYPE : describe(type));
     }

@@ -3,14 +3,19 @@ package io.freshet.table.retype;
 
 import io.freshet.table.batch.RowBatch;
 import io.freshet.table.catalog.TopicBinding;
+import io.freshet.table.columns.ColumnRules;
 import io.freshet.table.columns.DeclaredTypes;
+import io.freshet.table.columns.GrowingTable;
 import io.freshet.table.columns.OtherNames;
 import io.freshet.table.commit.DraftTable;
+import io.freshet.table.commit.Rewrites;
 import io.freshet.table.formats.Converted;
 import io.freshet.table.formats.Decoders;
 import io.freshet.table.formats.TypeMapping;
+import io.freshet.table.formats.WiderColumns;
 import io.freshet.table.rows.RowLayout;
 import io.freshet.table.settings.RowSettings;
+import io.freshet.table.shape.WantedArrangement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +28,7 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Type.PrimitiveType;
 import org.apache.iceberg.types.Type.TypeID;
 import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.types.Types.NestedField;
@@ -31,15 +37,20 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts records for two new tables in memory, one with each type mapping, and compares the columns with those of an existing table.
+ * Converts records for two new tables in memory, one with the current type mapping and settings and one without, and compares the columns
+ * with those of an existing table.
  * A difference counts only if the mapping or a setting causes it: the types that are inferred from JSON also depend on which records come first.
- * Writes no file. Used by one thread.
+ * It also finds the columns that the schemas of the records have outgrown. Writes no file. Used by one thread.
  */
 public final class ColumnSurvey {
     private static final String ID = "survey";
 
     private final Side before;
     private final Side after;
+    private final boolean hasOldMapping;
+
+    /** Null for a sample, and for a table that must get the current mapping first. */
+    private @Nullable WiderColumns wider;
 
     /** By the full name of a column. */
     private final Map<String, Evidence> evidence = new HashMap<>();
@@ -81,8 +92,18 @@ public final class ColumnSurvey {
     }
 
     private ColumnSurvey(Table table, RowSettings settings, RowSettings columns) {
-        before = Side.of(table, TypeMapping.V1, settings, unpartitioned(settings, DeclaredTypes.NONE));
+        hasOldMapping = hasOldMapping(table);
+        before = Side.of(
+                table,
+                hasOldMapping ? TypeMapping.V1 : TypeMapping.V2,
+                settings,
+                unpartitioned(settings, DeclaredTypes.NONE));
         after = Side.of(table, TypeMapping.V2, settings, columns);
+    }
+
+    /** Whether columns of the first type mapping may remain. A rewrite converts only those that occur in the topic. */
+    static boolean hasOldMapping(Table table) {
+        return TypeMapping.of(table) == TypeMapping.V1 || Rewrites.lastChanged(table, ColumnRules.MAPPING_PROPERTY);
     }
 
     /** Finds the differences that the mapping and the declared types cause. */
@@ -90,9 +111,16 @@ public final class ColumnSurvey {
         return new ColumnSurvey(table, settings, unpartitioned(settings, declared));
     }
 
-    /** Also finds the differences that partitioning causes. */
+    /** Also finds the differences that partitioning and changed schemas cause. */
     public static ColumnSurvey of(Table table, RowSettings settings) {
-        return new ColumnSurvey(table, settings, settings);
+        ColumnSurvey survey = new ColumnSurvey(table, settings, settings);
+        if (TypeMapping.of(table) == TypeMapping.V2) {
+            GrowingTable declared =
+                    new GrowingTable(table, new WantedArrangement(List.of(), List.of(), settings.columnTypes()));
+            survey.wider =
+                    new WiderColumns(declared, WantedArrangement.of(settings).timeColumns(), survey.after.decoders());
+        }
+        return survey;
     }
 
     private static RowSettings unpartitioned(RowSettings settings, DeclaredTypes declared) {
@@ -111,6 +139,7 @@ public final class ColumnSurvey {
         if (records.isEmpty()) {
             return;
         }
+        records.forEach(this::addSchemaOf);
         List<Converted> old = before.convert(records);
         List<Converted> right = after.convert(records);
         for (int i = 0; i < right.size(); i++) {
@@ -123,6 +152,13 @@ public final class ColumnSurvey {
             if (row != null && oldRow != null) {
                 compare(oldRow, row);
             }
+        }
+    }
+
+    /** Adds a record that the columns must suit, although the rewrite may not convert it. */
+    public void addSchemaOf(ConsumerRecord<byte @Nullable [], byte @Nullable []> record) {
+        if (wider != null) {
+            wider.add(record);
         }
     }
 
@@ -178,8 +214,13 @@ public final class ColumnSurvey {
         return after.table();
     }
 
+    /** The table that shows which fields belong to which columns of {@code table}. */
+    Table namesFor(Table table) {
+        return hasOldMapping ? right() : table;
+    }
+
     Evidence evidence(ColumnChange change) {
-        return evidence.getOrDefault(change.name(), new Evidence());
+        return change.isWidening() ? Evidence.ofWidening() : evidence.getOrDefault(change.name(), new Evidence());
     }
 
     /** The wrong columns of {@code table}. */
@@ -196,11 +237,35 @@ public final class ColumnSurvey {
                     changes);
         }
         changes.removeIf(change -> change.type() == null && !isOld);
+        if (wider != null) {
+            findOutgrown(present, wider.schema(), changes);
+        }
         return changes;
     }
 
-    private static void find(
-            Schema schema, StructType present, StructType old, StructType right, List<ColumnChange> changes) {
+    private static void findOutgrown(Schema present, Schema needed, List<ColumnChange> changes) {
+        Map<Integer, Integer> parents = TypeUtil.indexParents(present.asStruct());
+        for (NestedField field : TypeUtil.indexById(present.asStruct()).values()) {
+            if (field.type() instanceof PrimitiveType have
+                    && needed.findType(field.fieldId()) instanceof PrimitiveType want
+                    && !TypeUtil.isPromotionAllowed(have, want)
+                    && !TypeUtil.isPromotionAllowed(want, have)) {
+                int id = field.fieldId();
+                // A list or map is replaced as a whole.
+                for (Integer up = parents.get(id);
+                        up != null && !present.findType(up).isStructType();
+                        up = parents.get(id)) {
+                    id = up;
+                }
+                String name = present.findColumnName(id);
+                if (changes.stream().noneMatch(change -> change.name().equals(name))) {
+                    changes.add(new ColumnChange(present.findField(id), name, needed.findType(id), true));
+                }
+            }
+        }
+    }
+
+    private void find(Schema schema, StructType present, StructType old, StructType right, List<ColumnChange> changes) {
         for (NestedField field : present.fields()) {
             Type oldType = old.fieldType(field.name());
             Type rightType = right.fieldType(field.name());
@@ -214,8 +279,7 @@ public final class ColumnSurvey {
     }
 
     /** Adds the wrong fields within the type to {@code changes}, unless the type itself is wrong. */
-    private static boolean isWrong(
-            Schema schema, Type present, @Nullable Type old, Type right, List<ColumnChange> changes) {
+    private boolean isWrong(Schema schema, Type present, @Nullable Type old, Type right, List<ColumnChange> changes) {
         if (present.isNestedType() && present.typeId() == right.typeId()) {
             Type like = old != null && old.typeId() == right.typeId() ? old : null;
             if (present.isStructType()) {
@@ -229,7 +293,7 @@ public final class ColumnSurvey {
                 && present.isPrimitiveType()
                 && TypeUtil.isPromotionAllowed(right, present.asPrimitiveType());
         if (isHeld || old == null) {
-            return !isHeld && !accepts(present.typeId(), right.typeId());
+            return hasOldMapping && !isHeld && !accepts(present.typeId(), right.typeId());
         }
         return !ColumnChange.describe(old).equals(ColumnChange.describe(right)) && isSameKind(present, old);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.table.retype;
 
+import io.freshet.table.columns.Promotions;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -107,14 +108,16 @@ enum Conversion {
     }
 
     private static @Nullable Object literal(Object value, Type type) {
-        if (!(value instanceof Number
-                || value instanceof String
-                || value instanceof LocalTime
-                || value instanceof Boolean)) {
+        if (value instanceof LocalDate date && type.typeId() == TypeID.TIMESTAMP) {
+            return literal(date.atStartOfDay(), type);
+        }
+        if (value instanceof LocalDateTime time && type.typeId() == TypeID.TIMESTAMP) {
+            return timestamp(time.atOffset(ZoneOffset.UTC), type);
+        }
+        Object spelled = value instanceof String || value instanceof ByteBuffer ? value : Promotions.asText(value);
+        if (!(spelled instanceof String text)) {
             return null;
         }
-        String text =
-                value instanceof LocalTime time ? DateTimeFormatter.ISO_LOCAL_TIME.format(time) : value.toString();
         return switch (type.typeId()) {
             case STRING -> text;
             case INTEGER -> number(text).intValueExact();

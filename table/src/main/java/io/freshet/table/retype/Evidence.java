@@ -19,6 +19,13 @@ final class Evidence {
     private final Map<Conversion, Long> matches = new EnumMap<>(Conversion.class);
     private final Set<Conversion> refuted = EnumSet.noneOf(Conversion.class);
 
+    /** The values of a widened column need no records to confirm their conversion. */
+    static Evidence ofWidening() {
+        Evidence evidence = new Evidence();
+        evidence.matches.put(Conversion.LITERAL, 1L);
+        return evidence;
+    }
+
     void add(Object before, Object after, Type type) {
         for (Conversion conversion : Conversion.values()) {
             Object converted = refuted.contains(conversion) ? null : conversion.apply(before, type);

@@ -62,7 +62,7 @@ public final class Retyping {
                 .filter(change -> change.type() != null)
                 .forEach(change -> changes.put(change.field().fieldId(), change));
         Schema after = new Schema(retyped(before.asStruct()).asStructType().fields());
-        OtherNames names = NameTransfer.of(table, after, survey.right());
+        OtherNames names = NameTransfer.of(table, after, survey.namesFor(table));
         for (Successors next : successors.values()) {
             names = names.withOldValues(
                     after.findField(next.oldId()),

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.common.table.WrongColumn;
 import io.freshet.table.columns.DeclaredTypes;
-import io.freshet.table.commit.Rewrites;
 import io.freshet.table.formats.TypeMapping;
 import io.freshet.table.rows.RowLayout;
 import io.freshet.table.settings.RowSettings;
@@ -107,7 +106,7 @@ public final class WrongColumns {
     /** Takes a sample if the table may have wrong columns and its schema has changed. A failure is only logged. */
     public static void check(Table table, TopicLog log, RowSettings settings) {
         int schemaId = table.schema().schemaId();
-        if ((TypeMapping.of(table) == TypeMapping.V2 && !Rewrites.exist(table))
+        if (!ColumnSurvey.hasOldMapping(table)
                 || read(table, settings)
                         .filter(found -> found.schemaId() == schemaId)
                         .isPresent()) {

@@ -297,6 +297,11 @@ final class FollowedTopic implements AutoCloseable {
         }
 
         @Override
+        public void deadLetters(long count) {
+            meters.deadLetters(count);
+        }
+
+        @Override
         public void conflicted() {
             meters.conflicted();
         }

@@ -6,11 +6,14 @@ import io.freshet.common.table.TopicTable;
 import io.freshet.common.table.WrongColumn;
 import io.freshet.schema.RegisteredSchema;
 import io.freshet.table.PublishSettings;
+import io.freshet.table.Tables;
 import io.freshet.table.catalog.NewTable;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.columns.GrowingTable;
+import io.freshet.table.commit.CommitStream;
 import io.freshet.table.formats.SchemaTrial;
+import io.freshet.table.letters.DeadLetters;
 import io.freshet.table.retype.WrongColumns;
 import io.freshet.table.settings.RowSettings;
 import io.freshet.table.shape.WantedArrangement;
@@ -50,8 +53,8 @@ final class TableLook {
                 snapshots.stream().limit(SHOWN).map(TableLook::describe).toList(),
                 snapshots.size(),
                 dead.map(found -> letters.toString()).orElse(""),
-                dead.map(Table::currentSnapshot)
-                        .map(snapshot -> number(snapshot, SnapshotSummary.TOTAL_RECORDS_PROP, 0))
+                table.flatMap(CommitStream::recorded)
+                        .map(new DeadLetters(Tables.letters(warehouse, name))::remaining)
                         .orElse(0L),
                 wrong,
                 wrong.isEmpty() ? "" : rewriteCommand(topic, rows),
@@ -77,7 +80,7 @@ final class TableLook {
     }
 
     /** The registry's URL may contain a password, so the user has to supply it. */
-    private static String rewriteCommand(TopicTable topic, RowSettings rows) {
+    static String rewriteCommand(TopicTable topic, RowSettings rows) {
         return "bin/freshet table rewrite --topic " + topic.topic()
                 + (rows.registry().address().isPresent() ? " --schema-registry URL" : "");
     }

@@ -39,6 +39,7 @@ final class TableMeters implements CommitListener, AutoCloseable {
     private volatile long wholeUpToNs;
     private volatile boolean isPaused;
     private volatile boolean isStalled;
+    private volatile double deadLetters = Double.NaN;
 
     TableMeters(MeterRegistry registry, Clock clock, String topic) {
         this.registry = registry;
@@ -79,7 +80,23 @@ final class TableMeters implements CommitListener, AutoCloseable {
                         + "table info shows the reason")
                 .tags(tags)
                 .register(registry);
-        all = List.of(rows, commits, failures, conflicts, files, appendToVisible, eventToVisible, age, paused, stalled);
+        Gauge letters = Gauge.builder("freshet.table.dead.letters", this, meters -> meters.deadLetters)
+                .description("Records that are dead letters instead of rows, until they are repaired or deleted; "
+                        + "NaN until the broker has opened the table")
+                .tags(tags)
+                .register(registry);
+        all = List.of(
+                rows,
+                commits,
+                failures,
+                conflicts,
+                files,
+                appendToVisible,
+                eventToVisible,
+                age,
+                paused,
+                stalled,
+                letters);
     }
 
     private Counter counter(String name, String meaning, Tags tags) {
@@ -120,6 +137,11 @@ final class TableMeters implements CommitListener, AutoCloseable {
     @Override
     public void indexing(IndexProgress progress) {
         index.record(progress);
+    }
+
+    @Override
+    public void deadLetters(long count) {
+        deadLetters = (double) count;
     }
 
     @Override

@@ -5,12 +5,14 @@ import io.freshet.common.table.TableProblem;
 import io.freshet.common.table.TableProblems;
 import io.freshet.common.table.TableState;
 import io.freshet.common.table.TopicTable;
+import io.freshet.table.Tables;
 import io.freshet.table.catalog.CatalogErrors;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.commit.CommitStream;
 import io.freshet.table.commit.PartitionProgress;
 import io.freshet.table.commit.StreamHead;
+import io.freshet.table.letters.DeadLetters;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,14 +70,23 @@ final class TableQueries {
         TableName name = TopicSettings.of(topic).table();
         Optional<Table> table = warehouse.findOwned(name, topic);
         Optional<StreamHead> head = table.flatMap(found -> new CommitStream(found).peek());
+        long letters = head.map(new DeadLetters(Tables.letters(warehouse, name))::remaining)
+                .orElse(0L);
         return new TableState(
                 topic.topic(),
                 name.toString(),
                 table.map(Table::location).orElse(""),
-                head.isPresent() ? "published" : "new",
-                "",
+                letters > 0 ? "incomplete" : head.isPresent() ? "published" : "new",
+                letters > 0 ? incomplete(topic, letters) : "",
                 head.map(TableQueries::rows).orElse(0L),
                 table.map(Table::currentSnapshot).map(Snapshot::timestampMillis).orElse(0L));
+    }
+
+    private static String incomplete(TopicTable topic, long letters) {
+        return (letters == 1 ? "1 record is a dead letter" : letters + " records are dead letters")
+                + ". freshet table dlq list shows the reasons, and dlq replay retries the records."
+                + " If the type of a column has changed in their schema, run: "
+                + TableLook.rewriteCommand(topic, TopicSettings.of(topic).rows());
     }
 
     private static Optional<TableProblem> problem(TopicTable topic, Map<String, TableProblem> reported) {

@@ -65,6 +65,8 @@ public final class WriterCalls {
 
         void conflicted(long round);
 
+        void deadLetters(long round, long count);
+
         void indexing(long round, IndexProgress progress);
 
         void entered(long round, Stage stage);

@@ -126,6 +126,11 @@ final class WriterHost implements WriterCalls.OfServer {
     }
 
     @Override
+    public void deadLetters(long round, long count) {
+        find(round).listener.deadLetters(count);
+    }
+
+    @Override
     public void conflicted(long round) {
         find(round).listener.conflicted();
     }

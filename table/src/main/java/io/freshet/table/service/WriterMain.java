@@ -166,6 +166,11 @@ public final class WriterMain implements WriterCalls.OfWriter {
         }
 
         @Override
+        public void deadLetters(long count) {
+            server.deadLetters(number, count);
+        }
+
+        @Override
         public void conflicted() {
             server.conflicted(number);
         }

@@ -5,7 +5,7 @@ import { count, duration, plural, shell, time } from "../format.js";
 import { Command, Empty, Facts, Loaded, Page, State, html, to } from "../parts.js";
 import { Rows } from "../table.js";
 
-const KINDS = { published: "good", new: "note", indexing: "note", paused: "bad", stalled: "bad" };
+const KINDS = { published: "good", new: "note", indexing: "note", incomplete: "bad", paused: "bad", stalled: "bad" };
 
 const late = (row) => (row.behindMs < 0 ? "unknown" : row.waiting === 0 ? "up to date" : duration(row.behindMs));
 const commit = (row) => (row.committedAtMs === 0 ? "none yet" : time(row.committedAtMs).slice(0, 19));
