@@ -92,7 +92,8 @@ public final class ThreeBrokers implements AutoCloseable {
         return run("query", "--http", http, "--output", "json", "--limit", "0", sql);
     }
 
-    private String run(String... arguments) throws IOException, InterruptedException {
+    /** Runs a command of {@code freshet}, and returns its output. Fails unless it exits with 0. */
+    public String run(String... arguments) throws IOException, InterruptedException {
         Path errors = folder.resolveSibling("command-errors.log");
         Process process = freshet(arguments).redirectError(errors.toFile()).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
