@@ -126,7 +126,7 @@ public final class Publisher {
                     corrections.give(clock, isStopped);
                     position = stream.read();
                 }
-                settle(position);
+                settle(position, listener);
                 Rewrites.align(table);
                 if (TypeMapping.of(table) != mapping) { // after a rewrite, or its rollback
                     mapping = TypeMapping.of(table);
@@ -168,8 +168,7 @@ public final class Publisher {
                 }
                 isDone = written.get().isLast() && next.isPresent();
                 position = next.isPresent() ? next.get() : stream.read();
-                settle(position);
-
+                settle(position, listener);
                 if (blocker.isPresent() && next.isPresent() && !isDone) {
                     throw blocker.get(); // after the commit, so that skipping the batch skips nothing else
                 }
@@ -230,10 +229,11 @@ public final class Publisher {
     }
 
     /** Dead letters follow the commit that has counted them. */
-    private void settle(TablePosition position) {
+    private void settle(TablePosition position, CommitListener listener) {
         position.head()
                 .ifPresent(head ->
                         deadLetters.settle(stream, head, randomness.nextUuid().toString()));
+        listener.deadLetters(position.head().map(deadLetters::remaining).orElse(0L));
     }
 
     /** The position after the commit; empty if another publisher was faster. */
