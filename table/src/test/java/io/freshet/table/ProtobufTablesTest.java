@@ -27,6 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** How Protobuf messages become rows. */
 class ProtobufTablesTest {
     private static final String PROTO3 = "syntax = \"proto3\"; ";
+    private static final String CART = PROTO3 + "message Cart { string id = 1; }";
+    private static final String LINE_AND_CART =
+            PROTO3 + "message Line { string sku = 1; } message Cart { string id = 1; Line line = 2; }";
     private static final ByteString NOTHING = ByteString.EMPTY;
 
     @TempDir
@@ -220,6 +223,30 @@ class ProtobufTablesTest {
                         "[ref=o1, n_1=x, why=late, _type=b.Event]",
                         "[ref=o2, n_1=y, why=lost, _type=b.Event]",
                         "[ref=o3, customer=c-18, n=0, _type=a.Event]");
+    }
+
+    @Test
+    void aMessageThatIsAddedAboveDoesNotChangeHowRecordsAreDecoded() throws IOException {
+        int before = schema(CART);
+        int after = schema(LINE_AND_CART);
+        send(before, 0, fields(1, "a"));
+        send(after, 1, fields(1, "b", 2, fields(1, "pen")));
+        send(before, 0, fields(1, "c"));
+
+        assertThat(onlyRows()).containsExactly("[id=a]", "[id=b, line=[sku=pen]]", "[id=c]");
+    }
+
+    @Test
+    void valuesWithoutAnIdAreNotDecodedAsAMessageThatIsAddedAbove() throws IOException {
+        orders.settings.put("table.schema.subject", "orders-value");
+        for (String version : List.of(CART, LINE_AND_CART, CART + " message Line { string sku = 1; }")) {
+            schema(version);
+            orders.topic.add(0, null, fields(1, "a").toByteArray());
+            orders.publish(warehouse);
+        }
+
+        assertThat(orders.rows(warehouse)).containsExactly("0/0 [id=a]", "0/2 [id=a]");
+        assertThat(orders.letters(warehouse)).singleElement().asString().contains("declares Cart first");
     }
 
     @Test

@@ -62,27 +62,19 @@ final class ProtobufCompatibility {
         }
     }
 
+    /** The order does not matter, because the message index of a record refers to the schema of its own ID. */
     private void declarations(List<Descriptor> readers, List<Descriptor> writers) {
-        Map<String, Integer> positions = new HashMap<>();
-        readers.forEach(reader -> positions.put(reader.getName(), positions.size()));
-        for (int i = 0; i < writers.size(); i++) {
-            Descriptor writer = writers.get(i);
-            Integer position = positions.get(writer.getName());
-            if (position == null) {
+        Map<String, Descriptor> byName = new HashMap<>();
+        readers.forEach(reader -> byName.put(reader.getName(), reader));
+        for (Descriptor writer : writers) {
+            Descriptor reader = byName.get(writer.getName());
+            if (reader == null) {
                 report(
                         "MESSAGE_REMOVED",
                         "The reader's schema lacks the message " + writer.getFullName()
                                 + "; keep it, because records may be of this type");
                 continue;
             }
-            if (position != i) {
-                report(
-                        "MESSAGE_MOVED",
-                        "The message " + writer.getFullName() + " has the index " + i + " in the writer's schema and "
-                                + position + " in the reader's; add new messages last, because records identify"
-                                + " their message by its index");
-            }
-            Descriptor reader = readers.get(position);
             compareLater(reader, writer);
             declarations(ProtobufDefinition.declaredTypes(reader), ProtobufDefinition.declaredTypes(writer));
         }

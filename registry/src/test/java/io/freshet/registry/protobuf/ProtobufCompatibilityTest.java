@@ -20,6 +20,7 @@ class ProtobufCompatibilityTest {
             repeated int32 a = 1;                       | repeated int32 a = 1 [packed = true];
             map<string, int32> a = 1;                   | map<string, int64> renamed = 1;
             message N {}                                | map<string, int32> a = 1; message N {} message Added {}
+            message N {} message O {}                   | message Added {} message O {} message N {}
             map<string, int32> a = 1;                   | reserved 1;
             optional E a = 1; enum E { A = 0; B = 1; }  | optional E a = 1; enum E { A = 0; }
             optional int32 a = 1;                       | oneof o { int32 a = 1; int32 added = 2; }
@@ -45,7 +46,6 @@ class ProtobufCompatibilityTest {
             oneof o { int32 a = 1; int32 b = 2; }       | oneof o { int32 a = 1; }                | ONEOF_FIELD_REMOVED       | M.b
             optional int32 a = 1; optional int32 b = 2; | oneof o { int32 a = 1; int32 b = 2; }   | MULTIPLE_FIELDS_MOVED_TO_ONEOF | M.b
             message N {}                                | reserved 1;                             | MESSAGE_REMOVED           | M.N
-            message N {}                                | message First {} message N {}           | MESSAGE_MOVED             | M.N
             extensions 5; extend M { optional bytes x = 5; } | optional M a = 5;                  | FIELD_KIND_CHANGED        | M.a
             """)
     void rejectsWithTheRuleAndTheField(String writer, String reader, String rule, String field) {

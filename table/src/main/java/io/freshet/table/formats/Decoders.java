@@ -36,8 +36,8 @@ public record Decoders(Decoder keys, Decoder values, SeenSchemas seen) {
         Optional<String> subject = settings.registry().subject();
         Supplier<SchemaRegistry> registry = () -> settings.registry().client(topic, waits);
         SeenSchemas seen = new SeenSchemas();
-        Decoder keys = of(layout.key(), registry, Part.keys(topic), mapping, seen);
-        Decoder values = of(layout.value(), registry, Part.values(topic, subject), mapping, seen);
+        Decoder keys = of(layout.key(), registry, Part.keys(topic), table, seen);
+        Decoder values = of(layout.value(), registry, Part.values(topic, subject), table, seen);
         Envelope envelope = settings.envelope();
         if (envelope == Envelope.none) {
             return new Decoders(keys, values, seen);
@@ -61,13 +61,17 @@ public record Decoders(Decoder keys, Decoder values, SeenSchemas seen) {
     }
 
     private static Decoder of(
-            ColumnFormat format, Supplier<SchemaRegistry> registry, Part part, TypeMapping mapping, SeenSchemas seen) {
+            ColumnFormat format, Supplier<SchemaRegistry> registry, Part part, Table table, SeenSchemas seen) {
         return switch (format) {
             case raw, string -> new PlainDecoder(format);
             case json -> new JsonDecoder();
-            case avro, protobuf, jsonschema ->
-                new RegistryDecoder(
-                        registry.get(), SchemaReaders.of(format, !part.isLatest(), part.isKey()), part, mapping, seen);
+            case avro, protobuf, jsonschema -> {
+                SchemaReader reader = SchemaReaders.of(format, !part.isLatest(), part.isKey());
+                if (format == ColumnFormat.protobuf && part.isLatest()) {
+                    reader = new FirstMessageCheck(reader, table);
+                }
+                yield new RegistryDecoder(registry.get(), reader, part, TypeMapping.of(table), seen);
+            }
         };
     }
 }
