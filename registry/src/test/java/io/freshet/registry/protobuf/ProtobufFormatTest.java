@@ -143,7 +143,15 @@ class ProtobufFormatTest {
                   extensions 100 to 200;
                 }
                 enum E { option features.enum_type = CLOSED; ONE = 1; }
-                """, "edition = '2024'; message M { int32 a = 1; }"})
+                """, """
+                edition = "2024";
+                import "google/protobuf/c_sharp_features.proto";
+                import "google/protobuf/compiler/plugin.proto";
+                import "google/protobuf/cpp_features.proto";
+                import "google/protobuf/go_features.proto";
+                option features.(pb.go).api_level = API_HYBRID;
+                message M { string a = 1 [features.(pb.cpp).string_type = CORD]; google.protobuf.compiler.Version b = 2; }
+                """})
     void everyConstructSurvivesTheDescriptor(String text) {
         assertThat(parse(text).text()).isEqualTo(text);
         assertRoundTrips(parse(text));

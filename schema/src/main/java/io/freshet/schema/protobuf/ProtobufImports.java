@@ -16,6 +16,7 @@ import com.google.protobuf.StructProto;
 import com.google.protobuf.TimestampProto;
 import com.google.protobuf.TypeProto;
 import com.google.protobuf.WrappersProto;
+import com.google.protobuf.compiler.PluginProtos;
 import io.freshet.common.FreshetException;
 import io.freshet.schema.Invalid;
 import java.io.IOException;
@@ -44,6 +45,7 @@ final class ProtobufImports {
             EmptyProto.getDescriptor(),
             FieldMaskProto.getDescriptor(),
             JavaFeaturesProto.getDescriptor(),
+            PluginProtos.getDescriptor(),
             SourceContextProto.getDescriptor(),
             StructProto.getDescriptor(),
             TimestampProto.getDescriptor(),
@@ -57,7 +59,29 @@ final class ProtobufImports {
             + " message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }";
 
     /** Only what determines the encoding of values and options. The Python client has its own name for the file of decimals. */
-    private static final Map<String, String> CONFLUENT = Map.of(
+    private static final Map<String, String> DECLARED = Map.of(
+            "google/protobuf/c_sharp_features.proto",
+            features("CSharpFeatures", "csharp = 1004", ""),
+            "google/protobuf/cpp_features.proto",
+            features("CppFeatures", "cpp = 1000", """
+                    optional bool legacy_closed_enum = 1;
+                    optional StringType string_type = 2;
+                    optional bool enum_name_uses_string_view = 3;
+                    enum StringType { STRING_TYPE_UNKNOWN = 0; VIEW = 1; CORD = 2; STRING = 3; }
+                    """),
+            "google/protobuf/go_features.proto",
+            features("GoFeatures", "go = 1002", """
+                    optional bool legacy_unmarshal_json_enum = 1;
+                    optional APILevel api_level = 2;
+                    optional StripEnumPrefix strip_enum_prefix = 3;
+                    optional OptimizeModeFeature.OptimizeMode optimize_mode = 4;
+                    enum APILevel { API_LEVEL_UNSPECIFIED = 0; API_OPEN = 1; API_HYBRID = 2; API_OPAQUE = 3; }
+                    enum StripEnumPrefix {
+                      STRIP_ENUM_PREFIX_UNSPECIFIED = 0; STRIP_ENUM_PREFIX_KEEP = 1;
+                      STRIP_ENUM_PREFIX_GENERATE_BOTH = 2; STRIP_ENUM_PREFIX_STRIP = 3;
+                    }
+                    message OptimizeModeFeature { enum OptimizeMode { OPTIMIZE_MODE_UNSPECIFIED = 0; SPEED = 1; CODE_SIZE = 2; } }
+                    """),
             "confluent/meta.proto",
             "syntax = 'proto3'; package confluent; import 'google/protobuf/descriptor.proto';"
                     + " message Meta { string doc = 1; map<string, string> params = 2; repeated string tags = 3; }"
@@ -78,6 +102,12 @@ final class ProtobufImports {
     private ProtobufImports(boolean isStrict) {
         this.isStrict = isStrict;
         COMPILED.forEach(file -> files.put(file.getName(), file));
+    }
+
+    /** A file with the features of one language's code generator. The library contains only Java's. */
+    private static String features(String type, String extension, String body) {
+        return "package pb; import '" + OPTIONS_FILE + "'; message " + type + " {" + body + "}"
+                + " extend google.protobuf.FeatureSet { optional " + type + " " + extension + "; }";
     }
 
     /** For decoding: files contain only what affects the data, and types that cannot be resolved become placeholders. */
@@ -150,7 +180,7 @@ final class ProtobufImports {
         if (file != null) {
             return file;
         }
-        String text = COMMON.matcher(name).matches() ? resource(name) : CONFLUENT.get(name);
+        String text = COMMON.matcher(name).matches() ? resource(name) : DECLARED.get(name);
         return text == null ? null : add(name, text);
     }
 

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class ProtobufTokens {
     private static final int TYPES_PER_SECTION = 32;
     private static final Set<String> TYPES = Set.of("message", "enum", "service");
+    private static final Set<String> LABELS = Set.of("optional", "required", "repeated");
     private static final Pattern OCTAL = Pattern.compile("-?0[0-7]{1,22}");
+    private static final Pattern HEXADECIMAL = Pattern.compile("-?0[xX]\\p{XDigit}{1,32}");
     private static final Pattern UNICODE = Pattern.compile(
             "\\\\u([dD][89abAB]\\p{XDigit}{2})\\\\u(\\p{XDigit}{4})|\\\\u(\\p{XDigit}{4})|\\\\U(000\\p{XDigit}{5}|0010\\p{XDigit}{4})");
 
@@ -39,6 +41,12 @@ final class ProtobufTokens {
     private boolean quotesWords;
     private int extendDepth = -1;
     private boolean extendsWithGroup;
+
+    /** The last character of the previous token. */
+    private char previous;
+
+    /** The depth within the outermost braces of an option's value; -1 outside of them. */
+    private int valueDepth = -1;
 
     /** Throws IllegalArgumentException past a limit. */
     ProtobufTokens(String text) {
@@ -80,66 +88,94 @@ final class ProtobufTokens {
     }
 
     private void next() {
+        int token = nextToken(at);
+        if (token > at) {
+            blank(token, out);
+            return;
+        }
         char c = text.charAt(at);
-        if (text.startsWith("//", at)) {
-            int end = text.indexOf('\n', at);
-            blank(end < 0 ? text.length() : end);
-        } else if (text.startsWith("/*", at)) {
-            int end = text.indexOf("*/", at + 2);
-            if (end < 0) {
-                throw new IllegalArgumentException("it has an unterminated comment");
-            }
-            blank(end + 2);
-        } else if (c == '"' || c == '\'') {
+        if (c == '"' || c == '\'') {
             literal(c);
         } else if (isInWord(c)) {
             word();
         } else {
             symbol(c);
         }
+        previous = text.charAt(at - 1);
+    }
+
+    /** The position after any white space and comments. */
+    private int nextToken(int from) {
+        int position = from;
+        while (true) {
+            if (" \t\n\r\f\013".indexOf(charAt(position)) >= 0) {
+                position++;
+            } else if (text.startsWith("//", position)) {
+                int end = text.indexOf('\n', position);
+                position = end < 0 ? text.length() : end;
+            } else if (text.startsWith("/*", position)) {
+                int end = text.indexOf("*/", position + 2);
+                if (end < 0) {
+                    throw new IllegalArgumentException("it has an unterminated comment");
+                }
+                position = end + 2;
+            } else {
+                return position;
+            }
+        }
+    }
+
+    private char charAt(int position) {
+        return position < text.length() ? text.charAt(position) : '\0';
     }
 
     /** Wire needs quadratic time for consecutive comments. */
-    private void blank(int end) {
+    private void blank(int end, StringBuilder target) {
         for (; at < end; at++) {
-            out.append(text.charAt(at) == '\n' ? '\n' : ' ');
+            target.append(text.charAt(at) == '\n' ? '\n' : ' ');
         }
     }
 
     private void symbol(char c) {
         if (c == '{') {
             extendDepth = keyword.equals("extend") && words == 2 ? depth + 1 : extendDepth;
+            valueDepth = previous == '=' ? depth + 1 : valueDepth;
         }
         depth = Math.max(0, depth + ("{[(<".indexOf(c) >= 0 ? 1 : "}])>".indexOf(c) >= 0 ? -1 : 0));
         if (depth > ProtobufSource.MAX_DEPTH) {
             throw new IllegalArgumentException("it is nested more than " + ProtobufSource.MAX_DEPTH + " levels deep");
         }
         extendDepth = depth < extendDepth ? -1 : extendDepth;
+        valueDepth = depth < valueDepth ? -1 : valueDepth;
         if (c == ';' || c == '{' || c == '}') {
             keyword = "";
             words = 0;
             quotesWords = false;
         }
-        out.append(c);
         at++;
+        if (valueDepth < 0) {
+            out.append(c);
+        } else if (c == '[' && (isInWord(previous) || previous == ']') && "{<]".indexOf(charAt(nextToken(at))) >= 0) {
+            // Wire requires a colon before a list of messages, and braces around each message.
+            out.append(":[");
+        } else {
+            out.append(c == '<' ? '{' : c == '>' ? '}' : c);
+        }
     }
 
     private void word() {
-        int start = at;
-        boolean isNumber = "0123456789-.".indexOf(text.charAt(at)) >= 0;
-        while (at < text.length() && (isInWord(text.charAt(at)) || (isNumber && isSignOfExponent()))) {
-            at++;
-        }
-        if (at - start > ProtobufSource.MAX_NAME_LENGTH) {
+        boolean isNumber = "0123456789-".indexOf(charAt(text.charAt(at) == '.' ? at + 1 : at)) >= 0;
+        StringBuilder gaps = new StringBuilder();
+        String word = isNumber ? number(gaps) : name(gaps);
+        if (word.length() > ProtobufSource.MAX_NAME_LENGTH) {
             throw ProtobufSource.longName();
         }
-        String word = text.substring(start, at).replace("+", "");
         keyword = ++words == 1 ? word : keyword;
         if (depth == 0 && words == 1 && TYPES.contains(word) && ++topLevelTypes % TYPES_PER_SECTION == 0) {
             sectionEnds.add(out.length());
         }
         if (words == 2) {
-            extendsWithGroup |= depth == extendDepth && word.equals("group");
+            extendsWithGroup |= depth == extendDepth && LABELS.contains(keyword) && word.equals("group");
             quotesWords = edition != null && keyword.equals("reserved") && !isNumber;
             if (edition != null && isOfEdition2024(keyword + " " + word)) {
                 throw new IllegalArgumentException(ProtobufSource.EDITION_2024_KEYWORDS);
@@ -150,13 +186,66 @@ final class ProtobufTokens {
         } else if (depth == 0 && words == 1 && word.equals("edition")) {
             // Wire rejects editions. Their grammar is that of proto3, since features are options.
             out.append("syntax ");
-        } else if (isNumber && OCTAL.matcher(word).matches()) {
-            out.append(new BigInteger(word, 8));
-        } else if (word.endsWith(".") && text.startsWith("(", at)) {
+
+        } else if (word.endsWith(".") && charAt(at) == '(') {
             out.append(word, 0, word.length() - 1).append(" .");
         } else {
             out.append(word);
         }
+        out.append(gaps);
+    }
+
+    /** Reads a qualified name as one word. The white space and comments around its dots move to {@code gaps}. */
+    private String name(StringBuilder gaps) {
+        StringBuilder name = new StringBuilder(identifier());
+        if (precedesType(name.toString())) {
+            gaps.append(charAt(at) == '.' ? " " : "");
+            return name.toString();
+        }
+        for (int dot = nextToken(at); charAt(dot) == '.'; dot = nextToken(at)) {
+            blank(dot, gaps);
+            at++;
+            blank(nextToken(at), gaps);
+            name.append('.').append(identifier());
+        }
+        return name.toString();
+    }
+
+    private String identifier() {
+        int start = at;
+        while (isInWord(charAt(at)) && charAt(at) != '.') {
+            at++;
+        }
+        return text.substring(start, at);
+    }
+
+    /** Whether the word is a keyword here, so that a dot after it begins a fully qualified name. */
+    private boolean precedesType(String word) {
+        return words == 0
+                ? valueDepth < 0 && (LABELS.contains(word) || word.equals("extend"))
+                : keyword.equals("rpc") && word.equals("stream");
+    }
+
+    /** Reads a number with its sign as one word, and converts an integer to decimal. */
+    private String number(StringBuilder gaps) {
+        String sign = "";
+        if (charAt(at) == '-') {
+            sign = "-";
+            at++;
+            blank(nextToken(at), gaps);
+        }
+        int start = at;
+        while (isInWord(charAt(at)) || isSignOfExponent()) {
+            at++;
+        }
+        String number = sign + text.substring(start, at).replace("+", "");
+        if (HEXADECIMAL.matcher(number).matches()) {
+            return new BigInteger(sign + number.substring(sign.length() + 2), 16).toString();
+        }
+        if (OCTAL.matcher(number).matches()) {
+            return new BigInteger(number, 8).toString();
+        }
+        return number.equals("-nan") ? "nan" : number;
     }
 
     private static boolean isOfEdition2024(String start) {
@@ -167,7 +256,7 @@ final class ProtobufTokens {
     }
 
     private boolean isSignOfExponent() {
-        return text.charAt(at) == '+' && Character.toLowerCase(text.charAt(at - 1)) == 'e';
+        return charAt(at) == '+' && Character.toLowerCase(text.charAt(at - 1)) == 'e';
     }
 
     private static boolean isInWord(char c) {
