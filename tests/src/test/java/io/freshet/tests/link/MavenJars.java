@@ -12,22 +12,17 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The jars of a program that a test runs in its own process. */
-final class MavenJars {
+/** Artifacts that a test needs outside of its class path, such as a program that runs in its own process. */
+public final class MavenJars {
     private MavenJars() {}
 
-    /** Resolves the artifacts, each {@code GROUP:ARTIFACT:VERSION}, unless an earlier run has, and returns their directory. */
-    static Path resolve(String name, String... artifacts) throws IOException, InterruptedException {
+    /** Resolves the artifacts, each {@code GROUP:ARTIFACT:VERSION[:TYPE:CLASSIFIER]}, unless an earlier run has, and returns their directory. */
+    public static Path resolve(String name, String... artifacts) throws IOException, InterruptedException {
         Path project = Files.createDirectories(Path.of("target", name).toAbsolutePath());
         Path jars = project.resolve("lib");
         if (!Files.isDirectory(jars)) {
-            String dependencies = Stream.of(artifacts)
-                    .map(
-                            artifact -> artifact.replaceFirst(
-                                    "(.*):(.*):(.*)",
-                                    "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version>"
-                                            + "<exclusions><exclusion><groupId>com.github.spotbugs</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>"))
-                    .collect(Collectors.joining());
+            String dependencies =
+                    Stream.of(artifacts).map(MavenJars::dependency).collect(Collectors.joining());
             Path pom = Files.writeString(project.resolve("pom.xml"), """
                     <project>
                       <modelVersion>4.0.0</modelVersion>
@@ -44,5 +39,16 @@ final class MavenJars {
             Files.move(project.resolve("target/dependency"), jars);
         }
         return jars;
+    }
+
+    private static String dependency(String artifact) {
+        List<String> tags = List.of("groupId", "artifactId", "version", "type", "classifier");
+        String[] parts = artifact.split(":", -1);
+        StringBuilder xml = new StringBuilder("<dependency>");
+        for (int i = 0; i < parts.length; i++) {
+            xml.append("<%1$s>%2$s</%1$s>".formatted(tags.get(i), parts[i]));
+        }
+        return xml
+                + "<exclusions><exclusion><groupId>com.github.spotbugs</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>";
     }
 }
