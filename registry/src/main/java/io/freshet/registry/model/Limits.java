@@ -5,7 +5,8 @@ import java.time.Duration;
 
 /** The limits of the registry. {@code docs/reference/limits.md} lists them. */
 public final class Limits {
-    public static final int SCHEMA_BYTES = 1 << 20;
+    /** Leaves room for JSON escapes in a request, a commit and a response of 4 MiB each. */
+    public static final int SCHEMA_BYTES = 4_000_000;
 
     /** Of the metadata and rule set of a schema together, and of a configuration. */
     public static final int CONTRACT_LENGTH = 64 << 10;

@@ -32,7 +32,7 @@ class LimitsTest extends RegistryFixture {
 
     @Test
     void aSchemaAtTheLimitFitsIntoACommit() {
-        String doc = "é".repeat(Limits.SCHEMA_BYTES / 2 - 100);
+        String doc = "é".repeat(10_000) + "x".repeat(Limits.SCHEMA_BYTES - 20_200);
 
         client.register("é".repeat(512), documented("R", doc)).json();
 

@@ -21,7 +21,7 @@ public final class ProtobufDefinition {
     private static final String NAME = "default";
 
     /** Qualified names can make a text much longer than its descriptor. */
-    private static final int MAX_PRINTED_LENGTH = 1 << 20;
+    private static final int MAX_PRINTED_LENGTH = 3 << 20;
 
     private static final int MAX_REASON_LENGTH = 4096;
 
