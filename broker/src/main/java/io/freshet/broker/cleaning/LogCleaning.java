@@ -3,6 +3,7 @@ package io.freshet.broker.cleaning;
 
 import io.freshet.broker.partition.CleanablePartition;
 import io.freshet.broker.partition.SegmentCursor;
+import io.freshet.broker.retention.RetentionGuard;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler.Cancellable;
@@ -44,6 +45,7 @@ public final class LogCleaning implements AutoCloseable {
     private final CompactionParts parts;
     private final Supplier<? extends Collection<? extends CleanablePartition>> openPartitions;
     private final Function<String, LogConfig> topicConfigs;
+    private final RetentionGuard guard;
     private final Supplier<CompletableFuture<Void>> upload;
     private final OverdueTails tails = new OverdueTails();
     private final CleaningMeters meters;
@@ -68,6 +70,7 @@ public final class LogCleaning implements AutoCloseable {
      * @param configs the settings, asked before each round
      * @param openPartitions the partitions that this broker leads now
      * @param topicConfigs a topic's settings by its name
+     * @param guard the records that it needs are not cleaned
      * @param upload brings all records that are in no object yet into objects
      */
     public LogCleaning(
@@ -75,11 +78,13 @@ public final class LogCleaning implements AutoCloseable {
             CompactionParts parts,
             Supplier<? extends Collection<? extends CleanablePartition>> openPartitions,
             Function<String, LogConfig> topicConfigs,
+            RetentionGuard guard,
             Supplier<CompletableFuture<Void>> upload) {
         this.configs = configs;
         this.parts = parts;
         this.openPartitions = openPartitions;
         this.topicConfigs = topicConfigs;
+        this.guard = guard;
         this.upload = upload;
         this.meters = new CleaningMeters(parts.meters());
         this.config = configs.get();
@@ -176,7 +181,8 @@ public final class LogCleaning implements AutoCloseable {
             open.add(ownership);
             tails.look(partition, topic, nowNanos, config.backoffMs());
             CleaningPolicy counted = counters.computeIfAbsent(ownership, key -> new CleaningPolicy());
-            Candidate candidate = new Candidate(partition, topic, counted.update(partition, topic, nowMs));
+            Candidate candidate =
+                    guarded(new Candidate(partition, topic, counted.update(partition, topic, nowMs)), nowMs);
             maxRatio = Math.max(maxRatio, candidate.range().dirtyRatio());
             if (candidate.isDue() && !quarantinedAtNanos.containsKey(partition.id())) {
                 dirtiest = dirtiest.filter(known -> dirtier().compare(known, candidate) >= 0)
@@ -189,16 +195,33 @@ public final class LogCleaning implements AutoCloseable {
         return dirtiest;
     }
 
+    /** The guard is asked only if a pass is due, because it may have to read a table. */
+    private Candidate guarded(Candidate candidate, long nowMs) {
+        CleanablePartition partition = candidate.partition();
+        long neededFrom = candidate.isDue() ? neededFrom(partition) : Long.MAX_VALUE;
+        if (neededFrom >= candidate.range().endOffset()) {
+            return candidate;
+        }
+        List<StreamSegment> segments = cleanable(partition, partition.logStartOffset(), neededFrom);
+        return new Candidate(
+                partition, candidate.topic(), CleaningPolicy.range(partition, segments, candidate.topic(), nowMs));
+    }
+
+    private long neededFrom(CleanablePartition partition) {
+        return guard.neededFrom(partition.id().topicPartition());
+    }
+
     private static Comparator<Candidate> dirtier() {
         return Comparator.comparingDouble(candidate -> candidate.range().dirtyRatio());
     }
 
-    /** The segments from {@code fromOffset} on that a pass may rewrite. The list ends early if a merge interferes with reading it. */
-    private static List<StreamSegment> cleanable(CleanablePartition partition, long fromOffset) {
+    /** The segments between the offsets that a pass may rewrite. The list ends early if a merge interferes with reading it. */
+    private static List<StreamSegment> cleanable(CleanablePartition partition, long fromOffset, long toOffset) {
         List<StreamSegment> found = new ArrayList<>();
         SegmentCursor segments = new SegmentCursor(partition, fromOffset);
         StreamSegment next = segments.next();
         while (next != null
+                && next.endOffset() <= toOffset
                 && (found.isEmpty()
                         || next.startOffset() >= found.get(found.size() - 1).endOffset())) {
             found.add(next);
@@ -220,7 +243,7 @@ public final class LogCleaning implements AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> asked = CompletableFuture.completedFuture(null);
-        for (StreamSegment segment : cleanable(partition, candidate.range().firstDirtyOffset())) {
+        for (StreamSegment segment : cleanable(partition, candidate.range().firstDirtyOffset(), Long.MAX_VALUE)) {
             asked = asked.thenCompose(nothing -> rewriter.checkpoint(segment)
                     .thenAccept(checkpoint -> partition.cleaned(CleanablePartition.cleanedEndOffset(checkpoint))));
         }
@@ -234,7 +257,7 @@ public final class LogCleaning implements AutoCloseable {
     private CompletableFuture<Boolean> clean(CleanablePartition partition, LogConfig topic) {
         long nowMs = parts.clock().wallMs();
         counters.remove(new Ownership(partition.id(), partition.leaderEpoch()));
-        List<StreamSegment> segments = cleanable(partition, partition.logStartOffset());
+        List<StreamSegment> segments = cleanable(partition, partition.logStartOffset(), neededFrom(partition));
         Candidate candidate = new Candidate(partition, topic, CleaningPolicy.range(partition, segments, topic, nowMs));
         if (!candidate.isDue()) {
             return CompletableFuture.completedFuture(true);

@@ -80,8 +80,8 @@ public final class TableKeys {
                     BOOLEAN,
                     true,
                     MEDIUM,
-                    "Whether retention keeps records until they are published to the table. If false, records that"
-                            + " are deleted before they are published are skipped.")
+                    "Whether retention and log compaction keep records until they are published to the table. If false,"
+                            + " records that are deleted before they are published are skipped.")
             .define(
                     "table.mode",
                     STRING,

@@ -3,7 +3,7 @@ package io.freshet.broker.retention;
 
 import org.apache.kafka.common.TopicPartition;
 
-/** Somebody who still needs records that retention would give up. */
+/** Somebody who still needs records that retention or log compaction would delete. */
 @FunctionalInterface
 public interface RetentionGuard {
 

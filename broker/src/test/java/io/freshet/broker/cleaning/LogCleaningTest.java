@@ -42,6 +42,7 @@ class LogCleaningTest {
     private long nextOffset;
     private int tailBatches = 1;
     private int uploads;
+    private long neededFrom = Long.MAX_VALUE;
 
     @BeforeEach
     void fill() {
@@ -66,12 +67,13 @@ class LogCleaningTest {
     }
 
     private LogCleaning cleaning() {
-        return new LogCleaning(() -> CONFIG, log.parts, () -> List.of(log.partition), name -> topic, () -> {
-            uploads++;
-            segment(tailBatches);
-            log.highWatermark = nextOffset;
-            return CompletableFuture.completedFuture(null);
-        });
+        return new LogCleaning(
+                () -> CONFIG, log.parts, () -> List.of(log.partition), name -> topic, partition -> neededFrom, () -> {
+                    uploads++;
+                    segment(tailBatches);
+                    log.highWatermark = nextOffset;
+                    return CompletableFuture.completedFuture(null);
+                });
     }
 
     private double count(String meter) {
@@ -110,6 +112,24 @@ class LogCleaningTest {
         }
 
         assertThat(log.cleanedEndOffset).isEqualTo(5);
+    }
+
+    @Test
+    void leavesTheSegmentsThatTheGuardNeeds() {
+        try (LogCleaning cleaning = cleaning()) {
+            neededFrom = 0;
+            cleaning.start();
+            log.scheduler.advance(1000);
+            assertThat(batchesLeft()).isEqualTo(10);
+
+            neededFrom = 7;
+            log.scheduler.advance(1000);
+            assertThat(batchesLeft()).isEqualTo(6);
+
+            neededFrom = 10;
+            log.scheduler.advance(1000);
+            assertThat(batchesLeft()).isOne();
+        }
     }
 
     /** A delete horizon makes the timestamp of every record in the batch longer. */

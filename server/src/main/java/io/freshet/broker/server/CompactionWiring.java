@@ -7,6 +7,7 @@ import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.Partitions;
+import io.freshet.broker.retention.RetentionGuard;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.objectstore.ObjectStore;
@@ -35,7 +36,8 @@ record CompactionWiring(ServerConfig config, Runtime runtime, Around around) {
     private static final int MAX_SEGMENTS_PER_RETENTION = 8;
 
     /** The opened parts of this broker that compaction reads and writes. */
-    record Around(ObjectStore store, MetadataNode metadata, StreamStorage streams, long brokerEpoch) {}
+    record Around(
+            ObjectStore store, MetadataNode metadata, StreamStorage streams, RetentionGuard guard, long brokerEpoch) {}
 
     void start(
             Partitions partitions,
@@ -79,6 +81,7 @@ record CompactionWiring(ServerConfig config, Runtime runtime, Around around) {
                 parts("freshet-cleaning", around.streams::isOverloaded, opened),
                 partitions::open,
                 topicConfigs,
+                around.guard,
                 around.streams::uploadNow);
         opened.add("log compaction", cleaning).start();
         return cleaning::isCleaning;

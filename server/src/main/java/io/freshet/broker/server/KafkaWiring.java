@@ -43,6 +43,7 @@ import io.freshet.broker.produce.WriteRouter;
 import io.freshet.broker.quota.ClientQuotas;
 import io.freshet.broker.quota.QuotaGate;
 import io.freshet.broker.retention.Retention;
+import io.freshet.broker.retention.RetentionGuard;
 import io.freshet.broker.retention.RetentionGuards;
 import io.freshet.broker.share.ShareStarts;
 import io.freshet.broker.telemetry.ClientPushes;
@@ -94,6 +95,10 @@ final class KafkaWiring {
     private final TrafficByTopic traffic;
     private final ClientPushes pushes;
     private final RetentionGuards retentionGuards = new RetentionGuards();
+
+    /** Log compaction starts before the features have added their guards. */
+    private volatile boolean hasAllGuards;
+
     private final RecordPolicies recordPolicies = new RecordPolicies();
     private volatile @Nullable WriteRouter writeRouter;
     private @Nullable FetchHandler fetches;
@@ -275,7 +280,8 @@ final class KafkaWiring {
         startTelemetry(metadata, opened);
         shares.start(router, led, rights);
         new HandOverWiring(config, runtime).start(metadata, partitions, streams, brokerEpoch, moving, opened);
-        new CompactionWiring(config, runtime, new CompactionWiring.Around(store, metadata, streams, brokerEpoch))
+        RetentionGuard guard = partition -> hasAllGuards ? retentionGuards.neededFrom(partition) : 0;
+        new CompactionWiring(config, runtime, new CompactionWiring.Around(store, metadata, streams, guard, brokerEpoch))
                 .start(partitions, topicConfigs, liveValues, opened);
         return partitions;
     }
@@ -359,6 +365,7 @@ final class KafkaWiring {
 
     /** Starts retention and the expiry of idle producers. */
     void startHousekeeping(Partitions partitions, OpenedParts opened) {
+        hasAllGuards = true;
         long periodMs = config.kafka().logCleanupIntervalMs();
         Threads.SchedulerThread retentionThread = Threads.scheduler("freshet-retention");
         opened.add("retention thread", retentionThread);

@@ -3,9 +3,11 @@ package io.freshet.broker.table;
 
 import io.freshet.broker.config.TableKeys;
 import io.freshet.broker.retention.RetentionGuard;
+import io.freshet.common.FreshetException;
 import io.freshet.common.table.TopicTable;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -14,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps records from retention until they are in their table. What a table has is asked for in the background, so a round of retention goes
- * by what the one before it has asked. Safe for use by many threads.
+ * Keeps records from retention and log compaction until they are in their table. The table is read in the background, once for all partitions,
+ * so each round uses the offsets that the previous one has requested. Safe for use by many threads.
  */
 final class UnpublishedRecords implements RetentionGuard {
     private static final Logger LOG = LoggerFactory.getLogger(UnpublishedRecords.class);
@@ -23,9 +25,10 @@ final class UnpublishedRecords implements RetentionGuard {
     private final TableTopics topics;
     private final Function<TopicTable, CompletableFuture<Map<Integer, Long>>> publishedOffsets;
     private final Map<String, Known> known = new ConcurrentHashMap<>();
+    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
     /** What a table had when it was asked. */
-    private record Known(String topicId, Map<Integer, Long> offsets) {}
+    private record Known(TopicTable table, Map<Integer, Long> offsets) {}
 
     /** @param publishedOffsets by partition, the first offset that is not in the table */
     UnpublishedRecords(
@@ -43,20 +46,24 @@ final class UnpublishedRecords implements RetentionGuard {
         }
         ask(table.get());
         Known last = known.get(partition.topic());
-        return last == null || !last.topicId.equals(table.get().topicId())
+        return last == null || !last.table.equals(table.get())
                 ? 0
                 : last.offsets.getOrDefault(partition.partition(), 0L);
     }
 
     private void ask(TopicTable table) {
-        publishedOffsets.apply(table).whenComplete((offsets, error) -> {
+        if (!inFlight.add(table.topic())) {
+            return;
+        }
+        CompletableFuture.completedFuture(table).thenCompose(publishedOffsets).whenComplete((offsets, error) -> {
+            inFlight.remove(table.topic());
             if (error == null) {
-                known.put(table.topic(), new Known(table.topicId(), offsets));
+                known.put(table.topic(), new Known(table, offsets));
             } else {
                 LOG.warn(
-                        "Retention of {} is paused: cannot read the table's committed offsets ({})",
+                        "Retention and log compaction of {} are paused: cannot read the table's committed offsets ({})",
                         table.topic(),
-                        error.getMessage());
+                        FreshetException.of(error).getMessage());
             }
         });
     }

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
@@ -93,6 +95,24 @@ class TableTopicsTest {
         assertThat(missing.count()).isOne();
         apply(new UnfenceBrokerRecord().setId(3));
         assertThat(missing.applyTo(state)).isEqualTo(state);
+    }
+
+    @Test
+    void theGuardReadsATableOnceForAllPartitionsAndForgetsAReplacedTable() {
+        createTable("a");
+        List<CompletableFuture<Map<Integer, Long>>> reads = new ArrayList<>();
+        UnpublishedRecords guard = new UnpublishedRecords(brokers.get(0), table -> {
+            reads.add(new CompletableFuture<>());
+            return reads.get(reads.size() - 1);
+        });
+
+        assertThat(guard.neededFrom(new TopicPartition("a", 0))).isZero();
+        assertThat(guard.neededFrom(new TopicPartition("a", 1))).isZero();
+        assertThat(reads).hasSize(1);
+        reads.get(0).complete(Map.of(0, 7L));
+        assertThat(guard.neededFrom(new TopicPartition("a", 0))).isEqualTo(7);
+        set("a", "table.name", "another");
+        assertThat(guard.neededFrom(new TopicPartition("a", 0))).isZero();
     }
 
     @Test
