@@ -20,6 +20,7 @@ import io.freshet.table.query.Moment;
 import io.freshet.table.query.QueryRows;
 import io.freshet.table.query.SqlSession;
 import io.freshet.table.store.StoreFiles;
+import io.freshet.table.upkeep.Upkeep;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,18 +28,24 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.data.GenericRecord;
 import org.apache.iceberg.deletes.PositionDelete;
 import org.apache.iceberg.deletes.PositionDeleteWriter;
 import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.mapping.MappingUtil;
+import org.apache.iceberg.mapping.NameMappingParser;
 import org.apache.iceberg.parquet.Parquet;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.types.Types.NestedField;
@@ -91,6 +98,45 @@ class QueryTest {
 
     private List<String> ask(String sql) throws IOException {
         return ask(sql, Moment.NOW);
+    }
+
+    @Test
+    void importedFilesAreReadWithTheNameMappingAndTheirPartitionValues() throws Exception {
+        orders.topic.add(0, "k", "{\"n\": 0}");
+        orders.publish(warehouse);
+        Table table = orders.table(warehouse);
+        table.updateSchema().addColumn("born", Types.DateType.get()).commit();
+        table.updateSpec().addField("born").commit();
+        table.updateProperties()
+                .set(TableProperties.DEFAULT_NAME_MAPPING, NameMappingParser.toJson(MappingUtil.create(table.schema())))
+                .commit();
+        for (int n = 1; n <= 5; n++) {
+            Path file = folder.resolve(n + ".parquet");
+            try (Connection other = DriverManager.getConnection("jdbc:duckdb:");
+                    Statement statement = other.createStatement()) {
+                statement.execute(
+                        "COPY (SELECT %d::BIGINT AS n, {'partition': 9, 'offset': %d::BIGINT} AS _kafka) TO '%s'"
+                                .formatted(n, n, file));
+            }
+            table.newAppend()
+                    .appendFile(DataFiles.builder(table.spec())
+                            .withPath(file.toString())
+                            .withFileSizeInBytes(Files.size(file))
+                            .withRecordCount(1)
+                            .withPartitionPath("born=2020-02-03")
+                            .build())
+                    .commit();
+        }
+        table.updateSchema().renameColumn("n", "amount").commit();
+        String sql = "select born, sum(amount) from orders where _kafka.partition = 9 group by born";
+
+        assertThat(ask(sql)).containsExactly("2020-02-03|15");
+        assertThat(orders.check(warehouse).findings())
+                .containsExactly("Partition 9: 5 rows are not recorded in any commit");
+        assertThat(Tables.maintain(warehouse, PublishedTopic.NAME, new Upkeep.Limits(1 << 20, Duration.ofDays(3)))
+                        .values())
+                .allMatch(done -> done.filesBefore() >= 5);
+        assertThat(ask(sql)).containsExactly("2020-02-03|15");
     }
 
     @Test

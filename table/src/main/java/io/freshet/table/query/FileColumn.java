@@ -6,6 +6,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.iceberg.mapping.MappedFields;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A column of a Parquet file, or a part of one.
@@ -40,5 +42,27 @@ record FileColumn(String name, int id, String type, List<FileColumn> children) {
         return columns.stream()
                 .filter(column -> column.id == NO_ID ? column.name.equals(name) : column.id == id)
                 .findFirst();
+    }
+
+    /** Gives columns without an ID that of the name mapping. */
+    static List<FileColumn> mapped(List<FileColumn> columns, @Nullable MappedFields mapping) {
+        return mapping == null
+                ? columns
+                : columns.stream().map(column -> column.mappedBy(mapping)).toList();
+    }
+
+    private FileColumn mappedBy(MappedFields mapping) {
+        if (id != NO_ID) {
+            return this;
+        }
+        Integer mappedId = mapping.id(name);
+        // A mapping omits the repeated level of lists and maps.
+        return mappedId == null
+                ? new FileColumn(name, NO_ID, type, mapped(children, mapping))
+                : new FileColumn(
+                        name,
+                        mappedId,
+                        type,
+                        mapped(children, mapping.field(mappedId).nestedMapping()));
     }
 }

@@ -3,10 +3,13 @@ package io.freshet.table.query;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apache.iceberg.transforms.Transforms;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types.NestedField;
 
@@ -19,12 +22,26 @@ final class Projection {
 
     private Projection() {}
 
-    /** The list of a SELECT with all columns of the table. */
-    static String of(List<NestedField> columns, List<FileColumn> file) {
+    /**
+     * The list of a SELECT with all columns of the table.
+     *
+     * @param constants by field ID, the partition values of columns that the file lacks
+     */
+    static String of(List<NestedField> columns, List<FileColumn> file, Map<Integer, Object> constants) {
         Projection projection = new Projection();
         return columns.stream()
-                .map(column -> projection.field(column, file, "") + " AS " + Sql.name(column.name()))
+                .map(column -> Optional.ofNullable(constants.get(column.fieldId()))
+                                .map(value -> constant(column.type(), value))
+                                .orElseGet(() -> projection.field(column, file, ""))
+                        + " AS " + Sql.name(column.name()))
                 .collect(Collectors.joining(", "));
+    }
+
+    private static String constant(Type type, Object value) {
+        String text = Sql.text(Transforms.identity().toHumanString(type, value));
+        return value instanceof ByteBuffer
+                ? "from_base64(" + text + ")"
+                : "CAST(" + text + " AS " + Sql.type(type) + ")";
     }
 
     /** @param struct an expression for what the field is in; empty: a row */

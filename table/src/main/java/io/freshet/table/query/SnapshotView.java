@@ -4,6 +4,7 @@ package io.freshet.table.query;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.table.rows.DeletedRows;
+import io.freshet.table.rows.FileRows;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +29,8 @@ import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.mapping.MappedFields;
+import org.apache.iceberg.mapping.NameMapping;
 import org.apache.iceberg.types.Types.NestedField;
 import org.apache.iceberg.util.SnapshotUtil;
 
@@ -43,6 +46,9 @@ final class SnapshotView {
         this.duck = duck;
         this.copies = copies;
     }
+
+    /** The columns of a file, and the partition values of those that it lacks. */
+    private record Layout(List<FileColumn> columns, Map<Integer, Object> constants) {}
 
     /** Files whose columns are the same, so that one SELECT reads them. */
     private static final class Alike {
@@ -62,15 +68,19 @@ final class SnapshotView {
         }
         List<String> selects = new ArrayList<>();
         if (snapshot.isPresent()) {
-            for (Map.Entry<List<FileColumn>, Alike> group :
-                    files(table, snapshot.get()).entrySet()) {
-                String select = "SELECT " + Projection.of(columns, group.getKey()) + " FROM ";
+            for (Map.Entry<Layout, Alike> group :
+                    files(table, snapshot.get(), schema).entrySet()) {
+                String select = "SELECT "
+                        + Projection.of(
+                                columns,
+                                group.getKey().columns(),
+                                group.getKey().constants()) + " FROM ";
                 Alike alike = group.getValue();
                 if (!alike.whole.isEmpty()) {
                     selects.add(select + "read_parquet(" + names(alike.whole) + ") AS f");
                 }
                 if (!alike.withDeletes.isEmpty()) {
-                    requireNoSuchColumn(table, group.getKey());
+                    requireNoSuchColumn(table, group.getKey().columns());
                     selects.add(select + "read_parquet(" + names(alike.withDeletes) + ", filename = '" + FILE
                             + "') AS f ANTI JOIN main.deleted_rows AS d ON f." + FILE + " = d.file AND f." + POSITION
                             + " = d.position");
@@ -78,11 +88,13 @@ final class SnapshotView {
             }
         }
         return selects.isEmpty()
-                ? "SELECT " + Projection.of(columns, List.of()) + " WHERE false"
+                ? "SELECT " + Projection.of(columns, List.of(), Map.of()) + " WHERE false"
                 : String.join(" UNION ALL ", selects);
     }
 
-    private Map<List<FileColumn>, Alike> files(Table table, Snapshot snapshot) throws SQLException {
+    private Map<Layout, Alike> files(Table table, Snapshot snapshot, Schema schema) throws SQLException {
+        MappedFields mapping =
+                FileRows.nameMapping(table).map(NameMapping::asMappedFields).orElse(null);
         List<FileScanTask> tasks = new ArrayList<>();
         try (CloseableIterable<FileScanTask> planned =
                 table.newScan().useSnapshot(snapshot.snapshotId()).planFiles()) {
@@ -91,7 +103,7 @@ final class SnapshotView {
             throw new UncheckedIOException(e);
         }
         copies.requireRoom(table, tasks.stream().map(FileScanTask::file).toList());
-        Map<List<FileColumn>, Alike> groups = new LinkedHashMap<>();
+        Map<Layout, Alike> groups = new LinkedHashMap<>();
         Path deletedRows = copies.newPath("csv");
         Map<FileScanTask, BitSet> positions = DeletedRows.of(table, tasks);
         try (BufferedWriter deleted = Files.newBufferedWriter(deletedRows)) {
@@ -99,7 +111,10 @@ final class SnapshotView {
                 BitSet gone = Objects.requireNonNull(positions.get(task));
                 if (gone.cardinality() < task.file().recordCount()) {
                     Path file = copies.of(table, parquet(task.file()));
-                    Alike alike = groups.computeIfAbsent(columns(file), ignored -> new Alike());
+                    List<FileColumn> stored = FileColumn.mapped(columns(file), mapping);
+                    Map<Integer, Object> constants = FileRows.identityValues(table, task.file(), schema);
+                    stored.forEach(column -> constants.remove(column.id()));
+                    Alike alike = groups.computeIfAbsent(new Layout(stored, constants), ignored -> new Alike());
                     (gone.isEmpty() ? alike.whole : alike.withDeletes).add(file);
                     for (int row = gone.nextSetBit(0); row >= 0; row = gone.nextSetBit(row + 1)) {
                         deleted.write(file + "," + row + "\n");

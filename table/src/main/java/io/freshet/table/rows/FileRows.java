@@ -13,15 +13,22 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.MetadataColumns;
+import org.apache.iceberg.PartitionField;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.data.GenericDataUtil;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.formats.FormatModelRegistry;
 import org.apache.iceberg.formats.ReadBuilder;
 import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.mapping.NameMapping;
+import org.apache.iceberg.mapping.NameMappingParser;
 import org.apache.iceberg.util.PartitionUtil;
 
 /** Reads the rows of files that are not deleted. Tasks are whole files, as {@code planFiles} returns them. */
@@ -73,16 +80,51 @@ public final class FileRows {
 
     /** All rows of the file, including deleted ones. The columns may include those of row lineage. */
     static CloseableIterable<Record> open(Table table, FileScanTask task, Schema columns) {
-        ReadBuilder<Record, ?> file = FormatModelRegistry.readBuilder(
-                task.file().format(), Record.class, table.io().newInputFile(task.file()));
+        Map<Integer, Object> inherited = new HashMap<>();
         if (columns.findField(MetadataColumns.ROW_ID.fieldId()) != null) {
-            Map<Integer, Object> inherited = new HashMap<>(PartitionUtil.constantsMap(task));
-            inherited
-                    .keySet()
-                    .removeIf(id -> !MetadataColumns.metadataFieldIds().contains(id));
-            file.idToConstant(inherited);
+            inherited.putAll(PartitionUtil.constantsMap(task));
+            inherited.keySet().retainAll(MetadataColumns.metadataFieldIds());
         }
-        return file.project(columns).build();
+        return open(table, task.file(), columns, inherited);
+    }
+
+    /** The same without row lineage. An imported file may lack field IDs, and the columns that it is partitioned by. */
+    public static CloseableIterable<Record> open(Table table, ContentFile<?> file, Schema columns) {
+        return open(table, file, columns, new HashMap<>());
+    }
+
+    private static CloseableIterable<Record> open(
+            Table table, ContentFile<?> file, Schema columns, Map<Integer, Object> constants) {
+        ReadBuilder<Record, ?> reader = FormatModelRegistry.readBuilder(
+                file.format(), Record.class, table.io().newInputFile(file.location(), file.fileSizeInBytes()));
+        nameMapping(table).ifPresent(reader::withNameMapping);
+        identityValues(table, file, columns)
+                .forEach((id, value) ->
+                        constants.put(id, GenericDataUtil.internalToGeneric(columns.findType(id), value)));
+        return reader.idToConstant(constants).project(columns).build();
+    }
+
+    /** Assigns field IDs to the columns of files that have none. */
+    public static Optional<NameMapping> nameMapping(Table table) {
+        return Optional.ofNullable(table.properties().get(TableProperties.DEFAULT_NAME_MAPPING))
+                .map(NameMappingParser::fromJson);
+    }
+
+    /** By field ID, the values that the file's partition gives to top-level columns, in Iceberg's internal representation. Omits nulls. */
+    public static Map<Integer, Object> identityValues(Table table, ContentFile<?> file, Schema columns) {
+        Map<Integer, Object> values = new HashMap<>();
+        List<PartitionField> fields =
+                requireNonNull(table.specs().get(file.specId())).fields();
+        for (int i = 0; i < fields.size(); i++) {
+            PartitionField field = fields.get(i);
+            if (field.transform().isIdentity() && columns.asStruct().field(field.sourceId()) != null) {
+                Object value = file.partition().get(i, Object.class);
+                if (value != null) {
+                    values.put(field.sourceId(), value);
+                }
+            }
+        }
+        return values;
     }
 
     /** The error for a file of the table that cannot be read. */

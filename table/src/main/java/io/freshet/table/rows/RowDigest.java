@@ -34,7 +34,7 @@ public final class RowDigest {
         state = add(state, (long) from.getField(RowLayout.OFFSET));
         OffsetDateTime timestamp = (OffsetDateTime) from.getField(RowLayout.TIMESTAMP);
         state = add(state, timestamp == null ? NULL : timestamp.toInstant().toEpochMilli());
-        List<?> headers = (List<?>) from.getField(RowLayout.HEADERS);
+        List<?> headers = from.getField(RowLayout.HEADERS) instanceof List<?> present ? present : List.of();
         state = add(state, headers.size());
         for (Object header : headers) {
             state = addBytes(state, ((Record) header).getField(RowLayout.KEY));
