@@ -21,11 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a table's metadata below {@link TableTraits#maxMetadataBytes}. Some catalogs reject every request for a table whose metadata is too
- * large, including the request that would shrink it. Each snapshot lists all partitions of the topic, so no number of snapshots is safe.
+ * Keeps a table's metadata below {@link TableTraits#maxMetadataBytes}, or a default. Every commit writes it, every reader holds it in memory, and
+ * some catalogs reject all requests for a table whose metadata is too large. Each snapshot lists all partitions of the topic, so no number of
+ * snapshots is safe.
  */
 final class MetadataSize {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataSize.class);
+
+    /** Five days of a commit each minute, with a few partitions. */
+    private static final long DEFAULT_MAX_BYTES = 16_000_000;
 
     /** IDs, timestamps and keys of a snapshot, its entry in the snapshot log, and indentation. */
     private static final int BYTES_PER_SNAPSHOT = 500;
@@ -55,6 +59,8 @@ final class MetadataSize {
             TableTraits traits = TableTraits.of(table);
             if (traits.maxMetadataBytes() != Long.MAX_VALUE && traits.hasHistory()) {
                 limit(table, traits.maxMetadataBytes());
+            } else if (traits.canDeleteFiles()) {
+                limit(table, DEFAULT_MAX_BYTES);
             }
         } catch (RuntimeException e) {
             LOG.warn(

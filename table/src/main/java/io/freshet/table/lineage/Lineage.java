@@ -10,6 +10,7 @@ import io.freshet.common.table.TableHost;
 import io.freshet.common.table.TopicTable;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.catalog.Warehouse;
+import io.freshet.table.store.MetadataMemory;
 import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +80,10 @@ public final class Lineage implements AutoCloseable {
         }
         tables.add(new TableRuns(
                 activity,
-                new TableWatch(name, wanted -> warehouse.findOwned(wanted, topic), error -> failed(name, error)),
+                new TableWatch(
+                        name,
+                        wanted -> MetadataMemory.OF_HEAP.limit(() -> warehouse.findOwned(wanted, topic)),
+                        error -> failed(name, error)),
                 new RunEvents(settings, catalogType(), topic, name),
                 event -> outboxes.forEach(outbox -> outbox.add(event)),
                 settings.interval(),

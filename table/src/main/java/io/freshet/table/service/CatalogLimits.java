@@ -68,8 +68,10 @@ final class CatalogLimits {
                 "characters in properties", characters(after), Math.max(MAX_PROPERTY_CHARACTERS, characters(before)));
     }
 
+    /** Excludes the saved offsets, which grow with the partitions of the topic. The size of a request limits them. */
     private static long characters(Map<String, String> properties) {
         return properties.entrySet().stream()
+                .filter(property -> !property.getKey().equals("freshet.head"))
                 .mapToLong(property ->
                         property.getKey().length() + property.getValue().length())
                 .sum();

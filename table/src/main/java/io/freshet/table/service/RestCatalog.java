@@ -17,6 +17,7 @@ import io.freshet.common.table.TableService.Request;
 import io.freshet.objectstore.StoreAddress;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.store.ClientFiles;
+import io.freshet.table.store.MetadataMemory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -125,7 +126,7 @@ final class RestCatalog {
 
     Reply answer(Request request) {
         try {
-            Object answer = execute(request);
+            Object answer = MetadataMemory.OF_HEAP.limit(() -> execute(request));
             return answer instanceof Reply reply ? reply : new Reply(200, json.writeValueAsString(answer));
         } catch (JsonProcessingException e) {
             return RestErrors.reply(

@@ -18,6 +18,7 @@ import io.freshet.schema.RegisteredSchema;
 import io.freshet.table.catalog.CatalogErrors;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.lineage.Lineage;
+import io.freshet.table.store.MetadataMemory;
 import io.micrometer.core.instrument.Meter;
 import java.time.Duration;
 import java.util.Collection;
@@ -260,7 +261,7 @@ final class TablePublishers implements TableService {
             questions.execute(() -> {
                 useOwnLibraries();
                 try {
-                    answer.complete(question.get());
+                    answer.complete(MetadataMemory.OF_HEAP.limit(question));
                 } catch (RuntimeException | Error e) {
                     answer.completeExceptionally(CatalogErrors.of(e));
                 }

@@ -45,11 +45,14 @@ final class StoredInput implements InputFile {
 
     @Override
     public SeekableInputStream newStream() {
+        long length;
         try {
-            return new Stream(getLength());
+            length = getLength();
         } catch (NotFoundException e) {
             throw new NotFoundException(e, "Failed to open input stream for file: %s (it does not exist)", location);
         }
+        MetadataMemory.admit(location, length);
+        return new Stream(length);
     }
 
     @Override
