@@ -2,7 +2,9 @@
 package io.freshet.table;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,18 @@ public record TableReport(
     public TableReport(
             String table, String topic, long snapshotId, List<PartitionReport> partitions, List<String> findings) {
         this(table, topic, snapshotId, partitions, findings, null);
+    }
+
+    /** Adds the latest change of another engine to the findings, if there are any. */
+    TableReport explainedBy(Optional<String> foreignChange) {
+        if (findings.isEmpty() || foreignChange.isEmpty()) {
+            return this;
+        }
+        List<String> explained = new ArrayList<>(findings);
+        explained.add("Another engine has deleted, changed or added rows (latest: " + foreignChange.get()
+                + "). If that accounts for the differences, do not repair the table: a backfill or rewrite"
+                + " restores the deleted rows whose records are still in the topic");
+        return new TableReport(table, topic, snapshotId, partitions, explained, index);
     }
 
     /** The comparison of the publisher's key index with the table. */

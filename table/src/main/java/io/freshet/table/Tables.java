@@ -10,10 +10,12 @@ import io.freshet.table.catalog.NewTable;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.commit.CommitStream;
+import io.freshet.table.commit.ForeignChange;
 import io.freshet.table.commit.Rewrites;
 import io.freshet.table.formats.Decoders;
 import io.freshet.table.index.DeleteMode;
 import io.freshet.table.index.KeyIndexes;
+import io.freshet.table.letters.DeadLetters;
 import io.freshet.table.letters.LetterLayout;
 import io.freshet.table.letters.LetterTable;
 import io.freshet.table.retype.WrongColumns;
@@ -202,13 +204,14 @@ public final class Tables {
         Table table = warehouse.open(name);
         TableCheck check = new TableCheck(table, letters(warehouse, name), name.toString(), range);
         if (client.isEmpty()) {
-            return check.run(Optional.empty());
+            return check.run(Optional.empty()).explainedBy(ForeignChange.of(table));
         }
         String topic = check.topic();
         try (TopicLog log = ConsumerLog.open(topic, client.get())) {
             Map<String, String> all = new HashMap<>(PublishSettings.of(table));
             all.putAll(settings);
-            return check.run(Optional.of(log), withRegistry.apply(RowSettings.of(all)));
+            return check.run(Optional.of(log), withRegistry.apply(RowSettings.of(all)))
+                    .explainedBy(ForeignChange.of(table));
         }
     }
 
@@ -249,10 +252,14 @@ public final class Tables {
         letters.find().ifPresent(found -> {
             // The newest commit may name a file of letters that is still to be added.
             Set<String> kept = new HashSet<>();
-            new CommitStream(table).read().head().ifPresent(head -> {
-                head.deadLetters().ifPresent(kept::add);
-                head.withdrawn().ifPresent(kept::add);
-            });
+            new CommitStream(table)
+                    .read()
+                    .head()
+                    .filter(head -> !new DeadLetters(letters).isSettled(head))
+                    .ifPresent(head -> {
+                        head.deadLetters().ifPresent(kept::add);
+                        head.withdrawn().ifPresent(kept::add);
+                    });
             done.put(found.name(), upkeep.run(found, kept));
         });
         return done;

@@ -8,7 +8,6 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
-import io.freshet.common.table.TopicTable;
 import io.freshet.table.catalog.CatalogDialect;
 import io.freshet.table.catalog.ExternalRestServer;
 import io.freshet.table.catalog.TableName;
@@ -163,6 +162,7 @@ class CatalogDialectsTest {
         publishOne();
         publishOne();
         compactAndExpire(ORDERS);
+        server.storeMetadataFiles(ORDERS);
 
         orders.publish(warehouse);
         long anchor = warehouse.load(ORDERS).currentSnapshot().snapshotId();
@@ -187,8 +187,7 @@ class CatalogDialectsTest {
         warehouse.load(ORDERS).manageSnapshots().rollbackTo(foreign).commit();
         server.expireHistory(ORDERS);
 
-        assertThatThrownBy(() -> orders.publish(warehouse))
-                .hasMessageContaining("its rows differ from those of the last commit");
+        assertThatThrownBy(() -> orders.publish(warehouse)).hasMessageContaining("it was rolled back");
     }
 
     @Test
@@ -298,22 +297,12 @@ class CatalogDialectsTest {
     }
 
     @Test
-    void anUndetectedCatalogWithoutTagsPausesTheTableWithAdvice() throws IOException {
+    void anUndetectedCatalogNeedsNoTags() throws IOException {
         start(CatalogDialect.DATABRICKS, Map.of(CatalogDialect.PROPERTY, " Databricks"));
         orders.table(warehouse).updateProperties().remove(TableTraits.REFS).commit();
 
-        assertThatThrownBy(this::publishOne)
-                .isInstanceOfSatisfying(
-                        FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.INVALID))
-                .hasMessageContainingAll("Only main is supported", "freshet.refs=false");
+        publishOne();
 
-        // The table is still empty, so a broker adds the property.
-        warehouse
-                .load(ORDERS)
-                .updateProperties()
-                .set("freshet.topic-id", "first")
-                .commit();
-        orders.publish(warehouse.forTopic(new TopicTable("orders", "first", Map.of())));
         assertEachRecordIsOneRow();
     }
 

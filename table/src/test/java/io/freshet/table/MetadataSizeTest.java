@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.table.catalog.CatalogDialect;
 import io.freshet.table.catalog.ExternalRestServer;
+import io.freshet.table.catalog.TopicBinding;
 import io.freshet.table.catalog.Warehouse;
 import io.freshet.table.commit.CommitStream;
 import io.freshet.table.commit.PartitionProgress;
@@ -19,7 +20,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.Transaction;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,6 +50,34 @@ class MetadataSizeTest {
         try (ExternalRestServer server = new ExternalRestServer(dialect, store);
                 Warehouse warehouse = server.open(Map.of("freshet.location", "file://" + store + "/lake"))) {
             check(server, warehouse.openOrCreate(PublishedTopic.NAME, ColumnFormat.raw, ColumnFormat.raw));
+        }
+    }
+
+    @Test
+    void anIdleTableWithoutALimitShrinksToTheDefault() {
+        try (Warehouse warehouse = Warehouse.create(store)) {
+            Table table = warehouse.openOrCreate(PublishedTopic.NAME, ColumnFormat.raw, ColumnFormat.raw);
+            CommitStream stream = new CommitStream(table);
+            StreamHead head = head("first", 10_000);
+            stream.commit(stream.read(), head, TableChange.adding(List.of()));
+            Transaction history = table.newTransaction();
+            for (int commit = 0; commit < 20; commit++) {
+                AppendFiles append = history.newFastAppend();
+                table.currentSnapshot().summary().forEach((name, value) -> {
+                    if (name.startsWith("freshet.")) {
+                        append.set(name, value);
+                    }
+                });
+                append.commit();
+            }
+            history.commitTransaction();
+
+            assertThat(stream.resume().head()).contains(head);
+
+            assertThat(table.io()
+                            .newInputFile(TopicBinding.metadata(table).metadataFileLocation())
+                            .getLength())
+                    .isBetween(8_000_000L, 16_000_000L);
         }
     }
 

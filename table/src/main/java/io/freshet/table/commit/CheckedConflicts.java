@@ -33,11 +33,19 @@ record CheckedConflicts(TableOperations real) implements TableOperations {
             } catch (RuntimeException e) {
                 throw new CommitStateUnknownException(e);
             }
-            if (now != null && now.snapshot(metadata.currentSnapshot().snapshotId()) != null) {
+            if (now != null
+                    && (now.snapshot(metadata.currentSnapshot().snapshotId()) != null
+                            || hasNewHead(now, base, metadata))) {
                 throw new CommitStateUnknownException(conflict);
             }
             throw conflict;
         }
+    }
+
+    /** Another engine may have expired the snapshot already. */
+    private static boolean hasNewHead(TableMetadata now, TableMetadata base, TableMetadata committed) {
+        String head = committed.property(SavedHead.PROPERTY, "");
+        return !head.equals(base.property(SavedHead.PROPERTY, "")) && head.equals(now.property(SavedHead.PROPERTY, ""));
     }
 
     @Override

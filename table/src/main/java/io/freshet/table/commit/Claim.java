@@ -6,24 +6,21 @@ import io.freshet.common.FreshetException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.iceberg.Snapshot;
-import org.apache.iceberg.SnapshotRef;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.UpdateProperties;
+import org.apache.iceberg.util.SnapshotUtil;
 
 /**
  * Records that a large change of a table is being prepared. Taking the claim again, or dropping it, ends that work, because its commit is
- * conditional on the claim. A claim is a branch with an empty snapshot. In a table without branches it is a property; catalogs cannot make a
- * commit conditional on a property, so each change of it also adds an empty snapshot to the main branch.
+ * conditional on the claim. A claim is a property. Catalogs cannot make a commit conditional on a property, so each change of it also adds
+ * an empty snapshot to the main branch. Earlier releases use a branch, which keeps the files of deleted rows.
  *
  * @param id is in the names of the files that are being prepared
  */
-public record Claim(String id, long snapshotId) {
+public record Claim(String id) {
     static final String BRANCH = "freshet-backfill";
     static final String ID = "freshet.backfill";
-
-    /** The snapshot ID of a claim that is a property. */
-    private static final long NO_SNAPSHOT = -1;
 
     /** Takes it from its current holder. INVALID if the catalog keeps no history, without which the outcome of the work cannot be determined. */
     public static Claim take(Table table, String id) {
@@ -35,12 +32,9 @@ public record Claim(String id, long snapshotId) {
                             + " cannot be replaced, because its catalog keeps no snapshot history. "
                             + "Publish the topic again with freshet table seek --to earliest, or set table.name to a new table");
         }
-        if (!traits.hasRefs()) {
-            changeProperty(table, update -> update.set(ID, id));
-            return new Claim(id, NO_SNAPSHOT);
-        }
-        table.newAppend().toBranch(BRANCH).set(ID, id).commit();
-        return of(table).orElseThrow();
+        dropBranch(table);
+        changeProperty(table, update -> update.set(ID, id));
+        return new Claim(id);
     }
 
     private static void changeProperty(Table table, UnaryOperator<UpdateProperties> change) {
@@ -57,36 +51,39 @@ public record Claim(String id, long snapshotId) {
     }
 
     private static Optional<Claim> known(Table table) {
-        SnapshotRef branch = table.refs().get(BRANCH);
-        Snapshot snapshot = branch == null ? null : table.snapshot(branch.snapshotId());
-        if (snapshot == null) {
-            return Optional.ofNullable(table.properties().get(ID)).map(id -> new Claim(id, NO_SNAPSHOT));
-        }
-        return Optional.ofNullable(snapshot.summary().get(ID)).map(id -> new Claim(id, snapshot.snapshotId()));
+        Snapshot branch = table.snapshot(BRANCH);
+        return Optional.ofNullable((branch == null ? table.properties() : branch.summary()).get(ID))
+                .map(Claim::new);
     }
 
     boolean isHeld(Table table) {
         return known(table).equals(Optional.of(this));
     }
 
-    /** First moves the branch, since catalogs compare only those that move. */
-    void release(Transaction transaction, long newest) {
-        if (snapshotId == NO_SNAPSHOT) {
-            transaction.updateProperties().remove(ID).commit();
-            return;
-        }
-        transaction.manageSnapshots().replaceBranch(BRANCH, newest).commit();
-        transaction.manageSnapshots().removeBranch(BRANCH).commit();
+    static void release(Transaction transaction) {
+        transaction.updateProperties().remove(ID).commit();
     }
 
     /** Ends the work of whoever has it; files that are prepared are then nobody's. */
     public static void drop(Table table) {
         table.refresh();
-        if (table.refs().containsKey(BRANCH)) {
-            table.manageSnapshots().removeBranch(BRANCH).commit();
-        }
+        dropBranch(table);
         if (table.properties().containsKey(ID)) {
             changeProperty(table, update -> update.remove(ID));
+        }
+    }
+
+    /** Removes the branch of an earlier release once the snapshot that it started from has left the table's history. */
+    static void dropOutdatedBranch(Table table) {
+        Snapshot branch = table.snapshot(BRANCH);
+        if (branch != null && !SnapshotUtil.currentAncestorIds(table).contains(branch.parentId())) {
+            dropBranch(table);
+        }
+    }
+
+    private static void dropBranch(Table table) {
+        if (table.refs().containsKey(BRANCH)) {
+            table.manageSnapshots().removeBranch(BRANCH).commit();
         }
     }
 }

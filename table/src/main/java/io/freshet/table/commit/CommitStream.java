@@ -48,23 +48,30 @@ public final class CommitStream {
         if (current == null) {
             return new TablePosition(Optional.empty(), null);
         }
-        StreamHead head = StreamHead.newest(SnapshotUtil.currentAncestors(table))
+        List<Snapshot> ancestors = Ancestors.of(table);
+        StreamHead head = StreamHead.newest(ancestors)
                 .orElseGet(() ->
-                        SavedHead.of(table).orElseThrow(this::withoutOffsets).verified(table));
+                        SavedHead.of(table).orElseThrow(this::withoutOffsets).verified(table, ancestors));
         return new TablePosition(Optional.of(head), current.snapshotId());
     }
 
     /**
-     * Reads the position for a publisher. If another engine has committed since, and the offsets are or may soon be missing from the history,
-     * it repeats them in an empty snapshot. An idle table then need not be compared row by row in each round.
+     * Reads the position for a publisher. If another engine has committed since, it repeats the offsets in an empty snapshot, so that they
+     * survive the expiration of snapshots on an idle topic too.
      */
     public TablePosition resume() {
+        MetadataSize.limit(table);
         TablePosition position = read();
         Optional<StreamHead> head = position.head();
-        if (head.isEmpty() || isAnchored(head.get())) {
+        if (head.isEmpty()) {
             return position;
         }
         try {
+            Claim.dropOutdatedBranch(table);
+            if (isAnchored(head.get())) {
+                return position;
+            }
+            Rewrites.align(table); // the snapshot records the schema
             Transaction transaction = CheckedConflicts.view(table).newTransaction();
             AppendFiles empty = transaction.newFastAppend();
             head.get().summary().forEach(empty::set);
@@ -75,6 +82,7 @@ public final class CommitStream {
             empty.commit();
             long snapshotId = transaction.table().currentSnapshot().snapshotId();
             SavedHead.save(transaction, head.get());
+            ForeignChange.save(table, transaction);
             transaction.commitTransaction();
             MetadataSize.limit(table);
             return new TablePosition(head, snapshotId);
@@ -88,9 +96,7 @@ public final class CommitStream {
     }
 
     private boolean isAnchored(StreamHead head) {
-        if (TableTraits.of(table).hasRefs()) {
-            return contains(head.commitId());
-        }
+
         return StreamHead.isOf(table.currentSnapshot(), head.commitId())
                 && SavedHead.of(table)
                         .filter(saved ->
@@ -110,7 +116,7 @@ public final class CommitStream {
         if (current == null) {
             return Optional.empty();
         }
-        return StreamHead.newest(SnapshotUtil.currentAncestors(table))
+        return StreamHead.newest(Ancestors.of(table))
                 .or(() -> SavedHead.of(table)
                         .filter(saved -> saved.precedes(current))
                         .map(SavedHead::head));
@@ -137,8 +143,7 @@ public final class CommitStream {
                 ErrorKind.INVALID,
                 "The table " + table.name()
                         + " has rows but no snapshot with published offsets: it was written by another "
-                        + "application, or its snapshots were expired and the "
-                        + (TableTraits.of(table).hasRefs() ? "tag " + SavedHead.TAG : "property " + SavedHead.PROPERTY)
+                        + "application, or its snapshots were expired and the property " + SavedHead.PROPERTY
                         + " was removed. Publish to a new table with --table");
     }
 
@@ -239,7 +244,8 @@ public final class CommitStream {
         snapshot.commit();
         long snapshotId = transaction.table().currentSnapshot().snapshotId();
         SavedHead.save(transaction, to);
-        claim.ifPresent(held -> held.release(transaction, snapshotId));
+        ForeignChange.save(table, transaction);
+        claim.ifPresent(held -> Claim.release(transaction));
         transaction.commitTransaction();
         MetadataSize.limit(table);
         return snapshotId;
@@ -289,10 +295,7 @@ public final class CommitStream {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "The catalog rejected a commit to the table " + table.name() + ": " + error.getMessage()
-                            + (TableTraits.of(table).hasRefs()
-                                    ? ". If the catalog does not support tags, set the table property "
-                                            + TableTraits.REFS + "=false"
-                                    : ". Check the catalog's log and its limits"),
+                            + ". Check the catalog's log and its limits",
                     error);
         }
         throw new FreshetException(

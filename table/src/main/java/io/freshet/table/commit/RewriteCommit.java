@@ -23,14 +23,18 @@ import org.apache.iceberg.exceptions.CommitStateUnknownException;
  * @param files of the draft, without deleted rows
  */
 public record RewriteCommit(TableMetadata planned, TableMetadata draft, List<DataFile> files, Claim claim) {
-    /** Whether the column IDs and partition spec IDs that a draft of {@code planned} assigns are still unused in the table. */
+    /**
+     * Whether the column IDs and partition spec IDs that a draft of {@code planned} assigns are still unused in the table, and no other engine
+     * has changed rows since, which the draft would undo.
+     */
     public static boolean hasSameDefinition(Table table, TableMetadata planned) {
         TableMetadata now = DraftTable.operations(table).current();
         return now.currentSchemaId() == planned.currentSchemaId()
                 && now.lastColumnId() == planned.lastColumnId()
                 && now.defaultSpecId() == planned.defaultSpecId()
                 && now.specsById().keySet().equals(planned.specsById().keySet())
-                && now.defaultSortOrderId() == planned.defaultSortOrderId();
+                && now.defaultSortOrderId() == planned.defaultSortOrderId()
+                && ForeignChange.of(now).equals(ForeignChange.of(planned));
     }
 
     /** Returns false if the table is no longer at {@code from}, or the commit is not in the table after an error. */

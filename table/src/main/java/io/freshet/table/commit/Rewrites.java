@@ -92,7 +92,7 @@ public final class Rewrites {
     public static void align(Table table) {
         if (exist(table)) {
             TableMetadata base = DraftTable.operations(table).current();
-            commit(table, base, aligned(base));
+            commit(table, base, aligned(base, Ancestors.of(base, table)));
         }
     }
 
@@ -102,7 +102,7 @@ public final class Rewrites {
         TableMetadata back = TableMetadata.buildFrom(base)
                 .setBranchSnapshot(snapshotId, SnapshotRef.MAIN_BRANCH)
                 .build();
-        commit(table, base, aligned(back));
+        commit(table, base, aligned(back, Ancestors.retained(back)));
     }
 
     private static void commit(Table table, TableMetadata base, TableMetadata next) {
@@ -119,17 +119,17 @@ public final class Rewrites {
         }
     }
 
-    private static TableMetadata aligned(TableMetadata table) {
+    private static TableMetadata aligned(TableMetadata table, List<Snapshot> ancestors) {
         TableMetadata result = table;
         List<Entry> entries = entries(table);
         for (int i = entries.size() - 1; i >= 0; i--) {
             Entry entry = entries.get(i);
-            if (entry.isApplied() && isInHistory(table, entry).equals(Optional.of(false))) {
+            if (entry.isApplied() && isInHistory(ancestors, entry).equals(Optional.of(false))) {
                 result = swap(result, entry);
             }
         }
         for (Entry entry : entries) {
-            if (!entry.isApplied() && isInHistory(table, entry).equals(Optional.of(true))) {
+            if (!entry.isApplied() && isInHistory(ancestors, entry).equals(Optional.of(true))) {
                 result = swap(result, entry);
             }
         }
@@ -137,16 +137,14 @@ public final class Rewrites {
     }
 
     /** Empty if the snapshots that would show it have expired. */
-    private static Optional<Boolean> isInHistory(TableMetadata table, Entry entry) {
-        Snapshot snapshot = table.currentSnapshot();
-        while (snapshot != null) {
+    private static Optional<Boolean> isInHistory(List<Snapshot> ancestors, Entry entry) {
+        for (Snapshot snapshot : ancestors) {
             if (snapshot.sequenceNumber() <= entry.sequenceNumber()) {
                 return Optional.of(false);
             }
             if (StreamHead.isOf(snapshot, entry.commitId())) {
                 return Optional.of(true);
             }
-            snapshot = snapshot.parentId() == null ? null : table.snapshot(snapshot.parentId());
         }
         return Optional.empty();
     }

@@ -7,10 +7,11 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.table.rows.KeyColumns;
 import io.freshet.table.rows.RowScan;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.iceberg.ManageSnapshots;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
@@ -18,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest commit, saved where it survives the expiration of snapshots: under a tag, or in a property if the table cannot have tags. Either
- * is written in the same catalog request as the snapshot, which is conditional on the main branch.
+ * The newest commit, saved in a property for when not even the {@link Ancestors} have offsets. It is written in the same catalog request as the
+ * snapshot, which is conditional on the main branch. Earlier releases use a tag, which keeps the files of deleted rows.
  *
  * @param sequenceNumber of the commit's snapshot, or of an earlier attempt to commit it
  */
@@ -33,22 +34,14 @@ record SavedHead(StreamHead head, long snapshotId, long sequenceNumber, boolean 
     /** The value of the property. */
     record Stored(long snapshotId, long sequenceNumber, Map<String, String> summary) {}
 
-    /** Saves the current snapshot of {@code transaction}, and removes what was saved in the other way. */
+    /** Saves the current snapshot of {@code transaction}, and removes the tag. */
     static void save(Transaction transaction, StreamHead head) {
         Table table = transaction.table();
-        Snapshot snapshot = table.currentSnapshot();
-        boolean hasTag = table.refs().containsKey(TAG);
-        if (TableTraits.of(table).hasRefs()) {
-            ManageSnapshots tags = transaction.manageSnapshots();
-            (hasTag ? tags.replaceTag(TAG, snapshot.snapshotId()) : tags.createTag(TAG, snapshot.snapshotId()))
-                    .commit();
-            if (table.properties().containsKey(PROPERTY)) {
-                transaction.updateProperties().remove(PROPERTY).commit();
-            }
-            return;
-        }
-        transaction.updateProperties().set(PROPERTY, json(snapshot, head)).commit();
-        if (hasTag) {
+        transaction
+                .updateProperties()
+                .set(PROPERTY, json(table.currentSnapshot(), head))
+                .commit();
+        if (table.refs().containsKey(TAG)) {
             transaction.manageSnapshots().removeTag(TAG).commit();
         }
     }
@@ -93,29 +86,29 @@ record SavedHead(StreamHead head, long snapshotId, long sequenceNumber, boolean 
                 || sequenceNumber == 0; // format version 1 has no sequence numbers
     }
 
-    /**
-     * The head, if the current snapshot contains its rows; INVALID otherwise. A rollback changes neither the tag nor the property, so only
-     * the rows can prove that.
-     */
-    StreamHead verified(Table table) {
+    /** The head, if the current snapshot provably follows it; INVALID otherwise. A rollback does not change the property. */
+    StreamHead verified(Table table, List<Snapshot> ancestors) {
         // A catalog without history cannot roll a table back without its properties.
-        if (!TableTraits.of(table).hasHistory() || matchesRows(table)) {
+        if (!TableTraits.of(table).hasHistory()
+                || ancestors.stream().anyMatch(snapshot -> Objects.equals(snapshot.parentId(), snapshotId))
+                || matchesRows(table)) {
             return head;
         }
         throw new FreshetException(
                 ErrorKind.INVALID,
-                "The snapshot history of the table " + table.name()
-                        + " no longer contains published offsets, and its rows differ from those of the "
-                        + (isTag
-                                ? "tag " + TAG + ". Roll the table back to snapshot " + snapshotId
-                                        + ", which has the tag, or publish"
-                                : "last commit. Publish")
+                "Neither the snapshots of the table " + table.name()
+                        + " nor its earlier metadata files contain published offsets, and it "
+                        + (precedes(table.currentSnapshot())
+                                ? "may have been rolled back. If it was not, set the table property "
+                                        + TableTraits.HISTORY
+                                        + "=false until publishing has resumed. Otherwise, publish"
+                                : "was rolled back. Publish")
                         + " to a new table with --table");
     }
 
     private boolean matchesRows(Table table) {
         if (KeyColumns.of(table).isPresent()) { // upsert tables have no digest
-            return precedes(table.currentSnapshot());
+            return false;
         }
         LOG.info(
                 "The snapshot history of {} no longer contains published offsets; comparing all rows with the last commit",

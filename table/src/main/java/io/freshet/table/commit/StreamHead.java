@@ -119,6 +119,11 @@ public record StreamHead(
         }
     }
 
+    /** Whether {@code snapshot} has offsets. */
+    static boolean isIn(Snapshot snapshot) {
+        return snapshot.summary() != null && snapshot.summary().containsKey(PARTITIONS);
+    }
+
     /** Whether the commit {@code commitId} made {@code snapshot}. */
     static boolean isOf(Snapshot snapshot, String commitId) {
         return snapshot.summary() != null && commitId.equals(snapshot.summary().get(COMMIT_ID));

@@ -16,7 +16,9 @@ import io.freshet.table.store.ClientFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -270,6 +272,16 @@ public final class ExternalRestServer implements AutoCloseable {
         TableMetadata next = base.removeSnapshotsIf(
                 snapshot -> base.refs().values().stream().noneMatch(ref -> ref.snapshotId() == snapshot.snapshotId()));
         ((HasTableOperations) table).operations().commit(base, next);
+    }
+
+    /** Lets clients read the table's earlier metadata files, which are otherwise only in memory. */
+    public void storeMetadataFiles(TableIdentifier name) throws IOException {
+        Table table = tables.loadTable(name);
+        for (TableMetadata.MetadataLogEntry entry : TopicBinding.metadata(table).previousFiles()) {
+            Files.writeString(
+                    Path.of(URI.create(entry.file())),
+                    TableMetadataParser.toJson(TableMetadataParser.read(table.io(), entry.file())));
+        }
     }
 
     private LoadTableResponse shown(HttpExchange exchange, LoadTableResponse response) {

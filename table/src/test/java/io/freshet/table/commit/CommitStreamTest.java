@@ -116,8 +116,8 @@ class CommitStreamTest {
         writer.table.newFastAppend().commit();
     }
 
-    /** Leaves the tagged snapshot and a newer one, with nothing that connects them. */
-    private void expireWhatLeadsToTheTag() {
+    /** Leaves one snapshot, which does not directly follow a commit. */
+    private void expireAllCommits() {
         foreignSnapshot();
         foreignSnapshot();
         expireAllButTheNewest();
@@ -199,9 +199,9 @@ class CommitStreamTest {
     }
 
     @Test
-    void theTagTellsWhenOthersHaveExpiredTheHistory() throws Exception {
+    void offsetsAreFoundWhenOthersHaveExpiredTheHistory() throws Exception {
         writer.write(3);
-        expireWhatLeadsToTheTag();
+        expireAllCommits();
         assertThat(writer.write(1))
                 .as("its position is not to be seen any more")
                 .isFalse();
@@ -212,9 +212,9 @@ class CommitStreamTest {
     }
 
     @Test
-    void aPositionFromTheTagHoldsOnlyForTheSnapshotThatWasCompared() throws Exception {
+    void aPositionFromAnExpiredCommitHoldsOnlyForTheSnapshotThatWasCompared() throws Exception {
         writer.write(3);
-        expireWhatLeadsToTheTag();
+        expireAllCommits();
         Writer next = writer("second", 2);
         foreignSnapshot();
         assertThat(next.write(2)).isFalse();
@@ -237,25 +237,9 @@ class CommitStreamTest {
     }
 
     @Test
-    void aTagThatIsNewerThanTheRowsIsNotBelieved() {
-        writer.write(3);
-        foreignSnapshot();
-        long old = writer.table.currentSnapshot().snapshotId();
-        writer.position = writer.stream.read();
-        writer.write(4);
-        writer.table.manageSnapshots().rollbackTo(old).commit();
-        expireAllButTheNewest();
-        assertThatThrownBy(() -> writer.stream.read())
-                .hasMessageContaining("its rows differ from those of the tag stream-head")
-                .hasMessageContaining("Roll the table back to snapshot " + writer.position.snapshotId());
-    }
-
-    @Test
     void rowsWithoutAnyOffsetsAreNotGuessedAbout() {
-        writer.write(3);
         foreignSnapshot();
-        writer.table.manageSnapshots().removeTag("stream-head").commit();
-        expireAllButTheNewest();
+
         assertThatThrownBy(() -> writer.stream.read()).hasMessageContaining("Publish to a new table with --table");
     }
 }

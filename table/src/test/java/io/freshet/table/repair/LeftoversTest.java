@@ -30,7 +30,7 @@ class LeftoversTest {
                             .build())
                     .commit();
 
-            assertThat(Leftovers.clear(table, Optional.empty(), new Claim("backfill-id", 1)))
+            assertThat(Leftovers.clear(table, Optional.empty(), new Claim("backfill-id")))
                     .isZero();
             assertThat(table.io().newInputFile(file).exists()).isTrue();
         }

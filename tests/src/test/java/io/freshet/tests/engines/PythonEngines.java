@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The engines of {@code tests/clients/dump_iceberg.py}. */
 final class PythonEngines {
@@ -29,6 +30,13 @@ final class PythonEngines {
         return run(python, path("clients/dump_iceberg.py"), catalogUri, engine, table, Long.toString(snapshotId))
                 .lines()
                 .toList();
+    }
+
+    /** Runs steps of {@code tests/clients/change_iceberg.py}. */
+    static void change(String catalogUri, String table, String... steps) throws IOException, InterruptedException {
+        Stream<String> command =
+                Stream.of(path("target/engines/bin/python"), path("clients/change_iceberg.py"), catalogUri, table);
+        run(Stream.concat(command, Stream.of(steps)).toArray(String[]::new));
     }
 
     private static String path(String relative) {
