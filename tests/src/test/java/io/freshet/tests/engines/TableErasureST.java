@@ -33,6 +33,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
@@ -157,6 +158,15 @@ class TableErasureST {
             PythonEngines.change(catalogUri(cluster), topic, "rename:n:amount");
             sql("alter table freshet.topics." + topic + " rename column id to user_id");
         }
+        // A renamed key column pauses an upsert table.
+        patiently("the pause")
+                .until(
+                        () -> table("info", UPSERT, "--http", cluster.http(1)).output(),
+                        info -> info.contains("was renamed to user_id"));
+        sql("alter table freshet.topics." + UPSERT + " rename column user_id to id");
+        Command resume = table("resume", UPSERT, "--bootstrap-server", cluster.bootstrap());
+        assertThat(resume.code()).as("%s", resume).isZero();
+
         stopTraffic();
         IntStream.range(FIRST_ACTIVE, USERS).forEach(this::send);
         assertRows("renames");
@@ -236,24 +246,23 @@ class TableErasureST {
 
     private void verify() throws Exception {
         for (String topic : TOPICS) {
-            Command verify = Command.run(
-                    300,
-                    Map.of(),
-                    "freshet",
-                    "table",
-                    "verify",
-                    "--topic",
-                    topic,
-                    "--http",
-                    cluster.http(1),
-                    "--bootstrap-server",
-                    cluster.bootstrap());
+            Command verify =
+                    table("verify", topic, "--http", cluster.http(1), "--bootstrap-server", cluster.bootstrap());
             System.out.println(verify.output());
             assertThat(verify.output())
                     .as("%s", verify)
                     .contains("missing from the table", "Another engine has deleted")
                     .doesNotContain("duplicate", "outdated", "Key index differs");
         }
+    }
+
+    private static Command table(String command, String topic, String... options) throws Exception {
+        return Command.run(
+                300,
+                Map.of(),
+                "freshet",
+                Stream.concat(Stream.of("table", command, "--topic", topic), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     private void startTraffic() {
