@@ -10,6 +10,7 @@ public final class IdentityChange extends RuntimeException {
     /** Continues a sentence that starts with "To". */
     public static String startOver(String topic) {
         return "start over, run freshet table seek --topic " + topic
-                + " --to latest --discard-rows and freshet table resume, and then take a new snapshot of the source";
+                + " --to latest --discard-rows and freshet table resume --topic " + topic
+                + ", and then take a new snapshot of the source";
     }
 }

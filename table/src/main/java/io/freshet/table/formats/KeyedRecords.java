@@ -124,7 +124,7 @@ final class KeyedRecords {
                 String now = table.schema().findColumnName(old.fieldId());
                 if (now != null) {
                     throw new IdentityChange("The key column " + name + " was renamed to " + now
-                            + ". Rename it back, and run freshet table resume");
+                            + ". Rename it back, and run freshet table resume --topic " + record.topic());
                 }
                 requireEmpty(name, record);
             }
