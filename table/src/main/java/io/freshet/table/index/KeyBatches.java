@@ -4,6 +4,7 @@ package io.freshet.table.index;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Turns;
+import io.freshet.table.rows.FileRows;
 import io.freshet.table.rows.KeyTexts;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,12 +13,8 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.data.Record;
-import org.apache.iceberg.formats.FormatModelRegistry;
-import org.apache.iceberg.formats.ReadBuilder;
 import org.apache.iceberg.io.CloseableIterable;
-import org.apache.iceberg.mapping.NameMappingParser;
 import org.rocksdb.RocksDBException;
 
 /** Reads the keys of a file in batches of bounded size, each sorted as the index stores them. */
@@ -45,16 +42,10 @@ final class KeyBatches {
      */
     static void read(Table table, ContentFile<?> file, KeyTexts texts, IntPredicate isWanted, Reader reader)
             throws IOException, RocksDBException {
-        ReadBuilder<Record, ?> builder = FormatModelRegistry.readBuilder(
-                file.format(), Record.class, table.io().newInputFile(file.location(), file.fileSizeInBytes()));
-        String mapping = table.properties().get(TableProperties.DEFAULT_NAME_MAPPING);
-        if (mapping != null) {
-            builder.withNameMapping(NameMappingParser.fromJson(mapping));
-        }
         Turns turns = new Turns();
         List<Key> keys = new ArrayList<>();
         int position = 0;
-        try (CloseableIterable<Record> rows = builder.project(texts.columns()).build()) {
+        try (CloseableIterable<Record> rows = FileRows.open(table, file, texts.columns())) {
             for (Record row : rows) {
                 String text = isWanted.test(position) ? texts.textOf(row) : null;
                 if (text != null) {
