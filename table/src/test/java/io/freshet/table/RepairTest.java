@@ -158,6 +158,12 @@ class RepairTest {
             new TableHistory(orders.table(warehouse)).rollBack(before);
             add(1); // its column has another type now
             orders.publish(warehouse);
+            warehouse
+                    .open(PublishedTopic.NAME.deadLetters())
+                    .expireSnapshots()
+                    .expireOlderThan(Long.MAX_VALUE)
+                    .retainLast(1)
+                    .commit();
             assertThat(orders.letters(warehouse)).hasSize(3);
             requireSound(warehouse);
             assertThat(replay(warehouse)

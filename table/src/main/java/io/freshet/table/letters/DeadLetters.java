@@ -134,8 +134,8 @@ public final class DeadLetters {
                         || follow(stream, letters, position, head, commitId + "-" + attempts);
             } else {
                 StreamHead back = next(position, head, commitId);
-                isDone =
-                        stream.commit(position, back, asBefore(wanted, letters)).isPresent();
+                isDone = stream.commit(position, back, asBefore(wanted, letters, commitId + "-" + attempts))
+                        .isPresent();
             }
         }
         settled = head.commitId();
@@ -206,7 +206,11 @@ public final class DeadLetters {
         String commitId = stream.contains(head.commitId()) ? filesId : head.commitId();
         StreamHead to = next(position, head, commitId);
         List<DataFile> added = new ArrayList<>();
-        head.deadLetters().ifPresent(location -> added.add(file(letters, location)));
+        head.deadLetters()
+                .ifPresent(location -> added.add(
+                        commitId.equals(filesId)
+                                ? copy(letters, location, filesId + "-again")
+                                : file(letters, location)));
         if (head.withdrawn().isEmpty() || position.snapshotId() == null) {
             return stream.commit(position, to, TableChange.adding(added)).isPresent();
         }
@@ -223,6 +227,13 @@ public final class DeadLetters {
         return isTaken;
     }
 
+    /** Iceberg deletes a file when the snapshot that removed it expires, even if a later one has added it again. */
+    private static DataFile copy(Table letters, String location, String fileId) {
+        LetterFile copy = new LetterFile(letters, fileId);
+        copy.copy(letters.io().newInputFile(location));
+        return file(letters, copy.finish());
+    }
+
     private static DataFile file(Table letters, String location) {
         InputFile input = letters.io().newInputFile(location);
         return DataFiles.builder(PartitionSpec.unpartitioned())
@@ -233,15 +244,17 @@ public final class DeadLetters {
     }
 
     /** The main table was rolled back: the letters since will come again, and those that were taken back since are there again. */
-    private static TableChange asBefore(Map<Integer, PartitionProgress> wanted, Table letters) {
+    private static TableChange asBefore(Map<Integer, PartitionProgress> wanted, Table letters, String filesId) {
         Long current = letters.currentSnapshot().snapshotId();
         Map<String, DataFile> now = filesAt(letters, current);
         Map<String, DataFile> then = new HashMap<>();
         if (!wanted.isEmpty()) {
             then.putAll(filesAt(letters, snapshotOf(wanted, letters)));
         }
-        List<DataFile> added = new ArrayList<>(then.values());
-        added.removeIf(file -> now.containsKey(file.location()));
+        List<DataFile> added = new ArrayList<>();
+        then.keySet().stream()
+                .filter(location -> !now.containsKey(location))
+                .forEach(location -> added.add(copy(letters, location, filesId + "-" + added.size())));
         List<DataFile> removed = new ArrayList<>(now.values());
         removed.removeIf(file -> then.containsKey(file.location()));
         return TableChange.correcting(
