@@ -32,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.iceberg.FileScanTask;
@@ -135,8 +136,11 @@ class TableErasureST {
     }
 
     private void eraseUnderTraffic() throws Exception {
-        startTraffic();
+        startTraffic(this::activeUser);
         eraseWithPyIceberg(0, 1);
+        stopTraffic();
+        // Spark's rewrites conflict with new position deletes, so they run under inserts.
+        startTraffic(() -> USERS + sent.size());
         eraseWithSpark(2, 3);
         stopTraffic();
         assertRows("erasure under traffic");
@@ -153,7 +157,7 @@ class TableErasureST {
     }
 
     private void renameUnderTraffic() throws Exception {
-        startTraffic();
+        startTraffic(this::activeUser);
         for (String topic : TOPICS) {
             PythonEngines.change(catalogUri(cluster), topic, "rename:n:amount");
             sql("alter table freshet.topics." + topic + " rename column id to user_id");
@@ -265,9 +269,12 @@ class TableErasureST {
                         .toArray(String[]::new));
     }
 
-    private void startTraffic() {
-        traffic = pacer.scheduleWithFixedDelay(
-                () -> send(FIRST_ACTIVE + sent.size() % (USERS - FIRST_ACTIVE)), 0, 300, TimeUnit.MILLISECONDS);
+    private int activeUser() {
+        return FIRST_ACTIVE + sent.size() % (USERS - FIRST_ACTIVE);
+    }
+
+    private void startTraffic(IntSupplier users) {
+        traffic = pacer.scheduleWithFixedDelay(() -> send(users.getAsInt()), 0, 300, TimeUnit.MILLISECONDS);
     }
 
     private void stopTraffic() throws Exception {
