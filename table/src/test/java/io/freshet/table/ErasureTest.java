@@ -4,10 +4,13 @@ package io.freshet.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.freshet.common.runtime.Randomness;
 import io.freshet.table.catalog.TableName;
 import io.freshet.table.catalog.TopicBinding;
 import io.freshet.table.commit.Claim;
+import io.freshet.table.repair.LogPoint;
 import io.freshet.table.repair.Rewrite;
+import io.freshet.table.repair.TableRepair;
 import io.freshet.table.upkeep.Upkeep;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -204,5 +207,25 @@ class ErasureTest extends RewriteFixture {
 
         assertThat(findings).hasSize(2).startsWith("Partition 0: the commits added 3 rows, but the table contains 2");
         assertThat(findings.get(1)).contains("Another engine", "delete in snapshot " + delete);
+    }
+
+    @Test
+    void aPausedTableCanBeRepairedAfterAnErasure() throws IOException {
+        publishThree("upsert");
+        deleteNewest(table());
+        table().newFastAppend().commit();
+        expire(table());
+        TableRepair repair = new TableRepair(warehouse, settings(), Randomness.secure());
+
+        assertThatThrownBy(() -> repair.backfill()
+                        .run(
+                                orders.topic.open(),
+                                LogPoint.parse("1"),
+                                LogPoint.parse("latest"),
+                                () -> false,
+                                progress -> {}))
+                .hasMessageContaining("omit --from");
+        repair.seek().startOver(orders.topic.open(), LogPoint.parse("latest"), false);
+        assertThat(rows()).isEmpty();
     }
 }

@@ -181,9 +181,9 @@ public final class LogCleaning implements AutoCloseable {
             open.add(ownership);
             tails.look(partition, topic, nowNanos, config.backoffMs());
             CleaningPolicy counted = counters.computeIfAbsent(ownership, key -> new CleaningPolicy());
-            Candidate candidate =
-                    guarded(new Candidate(partition, topic, counted.update(partition, topic, nowMs)), nowMs);
-            maxRatio = Math.max(maxRatio, candidate.range().dirtyRatio());
+            CleanableRange all = counted.update(partition, topic, nowMs);
+            maxRatio = Math.max(maxRatio, all.dirtyRatio());
+            Candidate candidate = guarded(new Candidate(partition, topic, all), nowMs);
             if (candidate.isDue() && !quarantinedAtNanos.containsKey(partition.id())) {
                 dirtiest = dirtiest.filter(known -> dirtier().compare(known, candidate) >= 0)
                         .or(() -> Optional.of(candidate));

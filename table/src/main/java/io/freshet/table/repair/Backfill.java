@@ -7,6 +7,7 @@ import io.freshet.common.runtime.Randomness;
 import io.freshet.table.batch.Trial;
 import io.freshet.table.commit.Claim;
 import io.freshet.table.commit.Correction;
+import io.freshet.table.commit.ForeignChange;
 import io.freshet.table.commit.Marks;
 import io.freshet.table.commit.PartitionProgress;
 import io.freshet.table.commit.TablePosition;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.util.SnapshotUtil;
 
 /**
  * Writes a range of a topic into its table again: rows come out of the log as the settings say now, and one commit puts them in the place
@@ -174,6 +176,8 @@ public final class Backfill {
         Map<Integer, Long> starts = from.in(log, available);
         Map<Integer, Long> ends = to.in(log, available);
         Marks marks = Marks.of(table);
+        boolean isErased = ForeignChange.of(table).isPresent()
+                && SnapshotUtil.oldestAncestor(table).sequenceNumber() > 1;
         Map<Integer, Replacement.Counted> ranges = new TreeMap<>();
         Map<Integer, PartitionProgress> published =
                 position.head().orElseThrow().partitions();
@@ -187,6 +191,12 @@ public final class Backfill {
             PartitionProgress last = marks.after(partition, end).orElseThrow();
             long logStart =
                     available.getOrDefault(partition, new OffsetRange(0, 0)).start();
+            if (isErased && first.next() == progress.start() && start > Math.max(first.next(), logStart)) {
+                throw new FreshetException(
+                        ErrorKind.INVALID,
+                        "No snapshot precedes --from, so the range would begin at the start of partition " + partition
+                                + ", and restore rows that another engine has deleted. To confirm this, omit --from");
+            }
             ranges.put(partition, new Replacement.Counted(first, last, Math.max(first.next(), logStart)));
         });
         if (ranges.isEmpty()) {

@@ -57,6 +57,9 @@ final class Corrector {
             throw new FreshetException(
                     ErrorKind.INVALID, "Nothing has been published to the table " + table.name() + " yet");
         }
+        if (!stream.contains(position.head().orElseThrow().commitId())) {
+            position = stream.resume(); // another engine has expired the snapshots with offsets
+        }
         Rewrites.align(table);
         settle(position);
         return position;

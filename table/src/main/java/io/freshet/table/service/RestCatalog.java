@@ -126,15 +126,18 @@ final class RestCatalog {
 
     Reply answer(Request request) {
         try {
-            Object answer = MetadataMemory.OF_HEAP.limit(() -> execute(request));
-            return answer instanceof Reply reply ? reply : new Reply(200, json.writeValueAsString(answer));
-        } catch (JsonProcessingException e) {
-            return RestErrors.reply(
-                    json,
-                    new FreshetException(
-                            ErrorKind.INTERNAL, "Cannot write the response as JSON: " + e.getOriginalMessage(), e));
+            return MetadataMemory.OF_HEAP.limit(() -> toReply(execute(request)));
         } catch (RuntimeException e) {
             return RestErrors.reply(json, e);
+        }
+    }
+
+    private Reply toReply(Object result) {
+        try {
+            return result instanceof Reply reply ? reply : new Reply(200, json.writeValueAsString(result));
+        } catch (JsonProcessingException e) {
+            throw new FreshetException(
+                    ErrorKind.INTERNAL, "Cannot write the response as JSON: " + e.getOriginalMessage(), e);
         }
     }
 

@@ -73,7 +73,8 @@ public final class MetadataMemory {
         if (sizeBytes > heapBytes / HEAP_PER_BYTE) {
             throw new TooLargeException("The table's metadata has about " + sizeBytes
                     + " bytes, but this broker's heap allows "
-                    + heapBytes / HEAP_PER_BYTE + ". The table of a topic shrinks when it is next published. Otherwise,"
+                    + heapBytes / HEAP_PER_BYTE
+                    + ". The table of a topic shrinks when it is next published, unless gc.enabled is false. Otherwise,"
                     + " increase the heap with KAFKA_HEAP_OPTS, and expire snapshots");
         }
         if (sizeBytes > heapBytes / HEAP_PER_CONCURRENT_BYTE
