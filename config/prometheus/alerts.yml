@@ -155,6 +155,13 @@ groups:
         annotations:
           summary: "The table for topic {{ $labels.topic }} has {{ $value | humanize }} dead letters"
           description: Its rows are missing or outdated. freshet table info shows the fix.
+      - alert: FreshetTableSkipsAllRecords
+        expr: rate(freshet_table_skipped_records_total[15m]) > 0 and rate(freshet_table_rows_total[15m]) == 0
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "The table for topic {{ $labels.topic }} skips all new records"
+          description: Set table.errors=table, and read the reasons with freshet table dlq list.
       - alert: FreshetTableWithoutPublisher
         expr: max(freshet_table_without_publisher) > 0
         for: 5m

@@ -25,7 +25,8 @@ public final class LetterCheck {
         List<String> findings = new ArrayList<>(report.findings());
         findings.add(
                 letters + " changes are dead letters, so rows may be missing or outdated. freshet table dlq list shows"
-                        + " the reasons; apply the changes with dlq replay, or with rewrite if the type of a column has changed");
+                        + " the reasons; apply the changes with dlq replay, or with rewrite if the type of a column has changed."
+                        + " Remove invalid records with dlq discard");
         return new TableReport(
                 report.table(), report.topic(), report.snapshotId(), report.partitions(), findings, report.index());
     }

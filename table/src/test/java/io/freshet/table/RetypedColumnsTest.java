@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.common.runtime.Randomness;
 import io.freshet.table.formats.TypeMapping;
+import io.freshet.table.letters.LetterFilter;
 import io.freshet.table.repair.Rewrite;
+import io.freshet.table.repair.TableRepair;
+import io.freshet.table.settings.RowSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -171,6 +174,55 @@ class RetypedColumnsTest {
                     .deleteFromRowFilter(Expressions.alwaysTrue())
                     .commit();
             assertThat(findings(topic)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"append,", "upsert,keys", "upsert,positions"})
+    void aDiscardedRecordIsSkippedAndRetypesNoColumnWithoutConfirmation(String mode, String deletes)
+            throws IOException {
+        try (SchemaTopic topic = mirror()) {
+            topic.published.settings.put("table.mode", mode);
+            if (mode.equals("upsert")) {
+                topic.published.settings.put(RowSettings.DELETES, deletes);
+            }
+            write(topic, 1, "int32", "7");
+            write(topic, 2, "string", "'junk'");
+            topic.publish();
+            TableRepair repair = new TableRepair(
+                    topic.warehouse,
+                    PublishSettings.of("orders", PublishedTopic.NAME, topic.published.settings),
+                    Randomness.secure());
+            assertThat(repair.replay().discard(LetterFilter.ALL)).isOne();
+            assertThat(repair.replay().discard(LetterFilter.ALL)).isZero();
+            assertThat(topic.letters()).isEmpty();
+            write(topic, 1, "int32", "8");
+            assertThat(values(topic)).endsWith("8").hasSize(mode.equals("upsert") ? 1 : 2);
+            assertThat(findings(topic)).isEmpty();
+            assertThatThrownBy(() -> rewrite(topic)).hasMessageContaining("--include-skipped");
+        }
+    }
+
+    @Test
+    void aDeclarationKeepsAStraySchemaFromRetypingTheColumn() throws IOException {
+        try (SchemaTopic topic = mirror()) {
+            write(topic, 1, "int64", "7");
+            write(topic, 2, "string", "'junk'");
+            topic.publish();
+            topic.published.settings.put("table.column.types", "v:long");
+            assertThat(rewrite(topic).deadLetters()).isOne();
+            assertThat(topic.type("v")).isEqualTo("long");
+        }
+    }
+
+    @Test
+    void aValueThatContradictsItsSchemaRetypesNoColumn() throws IOException {
+        try (SchemaTopic topic = mirror()) {
+            write(topic, 1, "int32", "7");
+            write(topic, 2, "int32", "'junk'");
+            topic.published.topic.add(0, "{\"id\":3}", "{\"op\":\"u\",\"after\":{\"id\":3,\"v\":\"junk\"}}");
+            topic.publish();
+            assertThat(rewrite(topic).columns()).isEmpty();
         }
     }
 

@@ -45,8 +45,12 @@ class MetricsIT {
     private static final Pattern METRIC = Pattern.compile("\\b(?:freshet|kafka|process|jvm)_\\w+");
 
     /** This server has no tables. {@link ClusterTablesIT} checks these metrics. */
-    private static final List<String> PER_TABLE =
-            List.of("freshet_table_paused", "freshet_table_stalled", "freshet_table_dead_letters");
+    private static final List<String> PER_TABLE = List.of(
+            "freshet_table_paused",
+            "freshet_table_stalled",
+            "freshet_table_dead_letters",
+            "freshet_table_rows_total",
+            "freshet_table_skipped_records_total");
 
     /** It has no links either. */
     private static final String PER_LINK = "freshet_link_";

@@ -97,7 +97,7 @@ class StalledTablesST {
         awaitRows("healthy", 2);
         awaitRows("large", 2);
         patiently().until(() -> page("large").at("/details/deadLetterCount").asInt() == 1);
-        awaitStatus("large", "published", "");
+        awaitStatus("large", "incomplete", "1 record is a dead letter");
     }
 
     private void theWriterIsSuspended(FreshetProcess server) throws Exception {

@@ -143,6 +143,10 @@ class TableCommandsIT {
         assertThat(run("backfill")).contains("4 rows replaced 2 old rows");
         awaitSound("4 rows + 0 replaced + 1 dead letters + 0 skipped + 0 gaps + 0 lost = 5 offsets");
         assertThat(run("backfill", "--abort")).contains("There is no backfill");
+
+        assertThat(run("dlq discard", "--reason", "not valid JSON")).contains("Discarded 1 dead letters");
+        awaitSound("4 rows + 0 replaced + 0 dead letters + 1 skipped + 0 gaps + 0 lost = 5 offsets");
+        assertThat(run("info")).contains(" published ");
     }
 
     @Test

@@ -253,6 +253,7 @@ final class OwnMeters {
                         freshet_table_dead_letters | topic | Records that are dead letters instead of rows, until they are repaired or deleted; NaN until the broker has opened the table
                         freshet_table_without_publisher | | Tables that no broker publishes, plus those assigned to this broker while its table service cannot start
                         freshet_table_rows_total | topic | Rows committed
+                        freshet_table_skipped_records_total | topic | Records that publishing skipped, for example because of `table.errors=skip`
                         freshet_table_commits_total | topic | Commits that added rows or skipped offset gaps
                         freshet_table_files_total | topic | Data files and delete files added by commits
                         freshet_table_conflicts_total | topic | Commits rejected because another writer had changed the table's offsets

@@ -6,8 +6,8 @@ import picocli.CommandLine.Command;
 /** {@code freshet table dlq}: records that did not fit into a table. */
 @Command(
         name = "dlq",
-        description = "Lists and replays dead letters: records that could not be written to a table.",
+        description = "Lists, replays and discards dead letters: records that could not be written to a table.",
         mixinStandardHelpOptions = true,
-        subcommands = {DlqListCommand.class, DlqReplayCommand.class},
+        subcommands = {DlqListCommand.class, DlqReplayCommand.class, DlqDiscardCommand.class},
         synopsisSubcommandLabel = "COMMAND")
 final class DlqCommand {}

@@ -86,6 +86,10 @@ public final class TopicRepair implements AutoCloseable {
         return repair.letters();
     }
 
+    long discard(LetterFilter filter) {
+        return Warehouse.changing(() -> repair.replay().discard(filter));
+    }
+
     /** Makes rows of the dead letters that fit now. */
     public Replay.Done replay(LetterFilter filter) {
         return Warehouse.changing(() -> repair.replay().run(filter, () -> ConsumerLog.open(settings.topic(), client)));

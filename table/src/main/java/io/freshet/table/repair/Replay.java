@@ -27,12 +27,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.iceberg.Table;
 
 /**
- * Makes rows of the dead letters that fit now. One commit of the main table adds the rows and names the letters that go; their table
- * follows, now or with whoever writes next. Used by one thread.
+ * Makes rows of the dead letters that fit now, or discards them. One commit of the main table adds the rows and names the letters that go;
+ * their table follows, now or with whoever writes next. Used by one thread.
  */
 public final class Replay {
     private static final int LETTERS_AT_A_TIME = 1_000;
@@ -71,6 +72,15 @@ public final class Replay {
                 return repairKeys(filter, log, commitId);
             }
         }
+        return withdraw(filter, commitId, Attempt::replay);
+    }
+
+    /** Removes dead letters and counts their records as skipped; returns how many. */
+    public long discard(LetterFilter filter) {
+        return withdraw(filter, randomness.nextUuid().toString(), Attempt::skip).rows();
+    }
+
+    private Done withdraw(LetterFilter filter, String commitId, BiConsumer<Attempt, Letter> action) {
         Done last = new Done(0, 0, Map.of());
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             TablePosition position = corrector.begin();
@@ -81,7 +91,8 @@ public final class Replay {
             Optional<Table> source = letters.table();
             if (source.isPresent()) {
                 source.get().refresh();
-                one.read(source.get(), filter);
+                filter.read(source.get(), position.head().orElseThrow().topic(), letter -> action.accept(one, letter));
+                one.convert();
             }
             last = new Done(one.taken.size(), 0, one.stay);
             if (one.commit(commitId)) {
@@ -133,16 +144,19 @@ public final class Replay {
             trial = new Trial(table, settings, decoders);
         }
 
-        void read(Table source, LetterFilter filter) {
-            filter.read(source, position.head().orElseThrow().topic(), letter -> {
-                if (!taken.containsKey(letter.place())) {
-                    waiting.put(letter.place(), letter);
-                }
-                if (waiting.size() == LETTERS_AT_A_TIME) {
-                    convert();
-                }
-            });
-            convert();
+        void replay(Letter letter) {
+            if (!taken.containsKey(letter.place())) {
+                waiting.put(letter.place(), letter);
+            }
+            if (waiting.size() == LETTERS_AT_A_TIME) {
+                convert();
+            }
+        }
+
+        void skip(Letter letter) {
+            if (taken.put(letter.place(), true) == null) {
+                count(letter, new ProgressChange(0, 0, 0, -1, -letter.digest(), 1, 1));
+            }
         }
 
         private void convert() {
@@ -166,15 +180,14 @@ public final class Replay {
                 Letter letter = letters.next();
                 if (converted.isFitting()) {
                     taken.put(letter.place(), true);
-                    count(letter, batch.add(converted));
+                    count(letter, new ProgressChange(1, batch.add(converted), 0, -1, -letter.digest(), 0, 1));
                 } else {
                     stay.merge(converted.reason(), 1L, Long::sum);
                 }
             }
         }
 
-        private void count(Letter letter, long digest) {
-            ProgressChange one = new ProgressChange(1, digest, 0, -1, -letter.digest(), 0, 1);
+        private void count(Letter letter, ProgressChange one) {
             long offset = letter.record().offset();
             ranges.merge(
                     letter.record().partition(),

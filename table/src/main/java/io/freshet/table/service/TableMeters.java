@@ -27,6 +27,7 @@ final class TableMeters implements CommitListener, AutoCloseable {
     private final MeterRegistry registry;
     private final Clock clock;
     private final Counter rows;
+    private final Counter skipped;
     private final Counter commits;
     private final Counter failures;
     private final Counter conflicts;
@@ -49,6 +50,10 @@ final class TableMeters implements CommitListener, AutoCloseable {
         index = new IndexMeters(registry, tags);
         writers = new WriterMeters(registry, tags);
         rows = counter("freshet.table.rows", "Rows committed", tags);
+        skipped = counter(
+                "freshet.table.skipped.records",
+                "Records that publishing skipped, for example because of table.errors=skip",
+                tags);
         commits = counter("freshet.table.commits", "Commits that added rows or skipped offset gaps", tags);
         failures = counter(
                 "freshet.table.failures",
@@ -87,6 +92,7 @@ final class TableMeters implements CommitListener, AutoCloseable {
                 .register(registry);
         all = List.of(
                 rows,
+                skipped,
                 commits,
                 failures,
                 conflicts,
@@ -124,6 +130,7 @@ final class TableMeters implements CommitListener, AutoCloseable {
     public void committed(CommitReport commit) {
         commits.increment();
         rows.increment(commit.rows());
+        skipped.increment(commit.skipped());
     }
 
     @Override

@@ -84,7 +84,7 @@ final class TableQueries {
 
     private static String incomplete(TopicTable topic, long letters) {
         return (letters == 1 ? "1 record is a dead letter" : letters + " records are dead letters")
-                + ". freshet table dlq list shows the reasons, and dlq replay retries the records."
+                + ". freshet table dlq list shows the reasons, dlq replay retries the records, and dlq discard removes them."
                 + " If the type of a column has changed in their schema, run: "
                 + TableLook.rewriteCommand(topic, TopicSettings.of(topic).rows());
     }
