@@ -7,6 +7,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.OptionalLong;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.BatchMetadata;
@@ -147,6 +148,8 @@ final class ProducerSnapshots {
             }
         } catch (BufferUnderflowException e) {
             throw corrupt("is truncated after " + snapshot.length + " bytes, before its last producer");
+        } catch (IllegalArgumentException | KafkaException e) {
+            throw corrupt("has an invalid producer before byte " + in.position() + " (" + e.getMessage() + ")");
         }
     }
 

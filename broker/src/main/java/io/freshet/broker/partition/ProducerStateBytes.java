@@ -47,7 +47,8 @@ public final class ProducerStateBytes {
             int count = in.getInt();
             for (int i = 0; i < count; i++) {
                 int start = in.position();
-                int batches = in.position(start + BATCH_COUNT_POSITION).get();
+                int batches = Byte.toUnsignedInt(
+                        in.position(start + BATCH_COUNT_POSITION).get());
                 in.position(in.position() + batches * BATCH_BYTES);
                 result = combine.applyAsLong(result, in.getLong(start + fieldPosition));
             }

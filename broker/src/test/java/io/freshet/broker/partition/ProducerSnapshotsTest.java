@@ -87,6 +87,16 @@ class ProducerSnapshotsTest {
         empty().load(new byte[0]);
     }
 
+    /** It would move the reader backward. */
+    @Test
+    void toolsRejectANegativeBatchCount() {
+        byte[] snapshot = empty().snapshot(0, 77);
+        snapshot[snapshot.length - 1] = -1;
+        assertThatThrownBy(() -> ProducerStateBytes.maxProducerId(snapshot))
+                .isInstanceOfSatisfying(
+                        FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.CORRUPT));
+    }
+
     private void assertCorrupt(byte[] bytes) {
         assertThatThrownBy(() -> empty().load(bytes))
                 .isInstanceOfSatisfying(

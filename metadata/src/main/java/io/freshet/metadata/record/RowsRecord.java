@@ -109,7 +109,7 @@ public final class RowsRecord extends OwnRecord {
         return table;
     }
 
-    /** The rows; parsed anew by each call if the record was read. */
+    /** Each call parses the rows of a record that was read, and throws IllegalArgumentException if they are corrupt. */
     public List<Row> rows() {
         if (encodedRows == NONE) {
             return rows;
@@ -118,7 +118,7 @@ public final class RowsRecord extends OwnRecord {
     }
 
     private static List<Row> parse(ByteBuffer in) {
-        int count = in.getInt();
+        int count = length(in);
         List<Row> read = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             byte[] key = array(in);
@@ -131,13 +131,18 @@ public final class RowsRecord extends OwnRecord {
         return read;
     }
 
-    private static byte[] array(ByteBuffer in) {
-        int length = in.getInt();
+    /** A number of rows or bytes. */
+    private static int length(ByteBuffer in) {
+        int length = in.remaining() < Integer.BYTES ? -1 : in.getInt();
         if (length < 0 || length > in.remaining()) {
-            throw new IllegalArgumentException(
-                    "A snapshot row declares " + length + " bytes, but " + in.remaining() + " remain");
+            throw new IllegalArgumentException("Snapshot rows are truncated or have an invalid length at byte "
+                    + in.position() + " of " + in.limit());
         }
-        byte[] bytes = new byte[length];
+        return length;
+    }
+
+    private static byte[] array(ByteBuffer in) {
+        byte[] bytes = new byte[length(in)];
         in.get(bytes);
         return bytes;
     }

@@ -49,6 +49,18 @@ class RowsRecordTest {
         assertThatThrownBy(read::rows).isInstanceOf(IllegalArgumentException.class);
     }
 
+    @Test
+    void aRowCountThatIsNegativeOrTooHighIsRejected() {
+        for (int count : List.of(-1, 1)) {
+            ByteBuffer bytes = encoded(new RowsRecord(TABLE, List.of()));
+            bytes.putInt(bytes.limit() - Integer.BYTES, count);
+            RowsRecord read = MetadataLogSerde.readIf(RowsRecord.API_KEY, RowsRecord.class, bytes)
+                    .orElseThrow();
+
+            assertThatThrownBy(read::rows).isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
     /** Like those of manifests. */
     private static List<Row> rows() {
         Random random = new Random(1);

@@ -10,10 +10,15 @@ import java.util.function.Consumer;
 public final class BatchSlices {
     private BatchSlices() {}
 
+    /** False at the limit. Fails with CORRUPT if only a part of a batch remains. */
+    private static boolean hasBatch(ByteBuffer batches, int position) {
+        return position < batches.limit() && BatchHeader.sizeBytes(batches, position) > 0;
+    }
+
     /** Position of the first batch that ends after {@code offset}; the buffer's limit if there is none. */
     public static int positionEndingAfter(ByteBuffer batches, long offset) {
         int position = batches.position();
-        while (position < batches.limit() && BatchHeader.endOffset(batches, position) <= offset) {
+        while (hasBatch(batches, position) && BatchHeader.endOffset(batches, position) <= offset) {
             position += BatchHeader.sizeBytes(batches, position);
         }
         return position;
@@ -25,7 +30,7 @@ public final class BatchSlices {
      */
     public static int endPosition(ByteBuffer batches, int from, int maxBytes, long endOffset, boolean minOneBatch) {
         int position = from;
-        while (position < batches.limit() && BatchHeader.baseOffset(batches, position) < endOffset) {
+        while (hasBatch(batches, position) && BatchHeader.baseOffset(batches, position) < endOffset) {
             int sizeBytes = BatchHeader.sizeBytes(batches, position);
             boolean fits = position + sizeBytes - from <= maxBytes;
             if (!fits && !(minOneBatch && position == from)) {
@@ -39,7 +44,9 @@ public final class BatchSlices {
     /** Offset behind the last batch of {@code batches} in {@code [from, to)}, both batch boundaries. */
     public static long lastEndOffset(ByteBuffer batches, int from, int to) {
         long endOffset = -1;
-        for (int position = from; position < to; position += BatchHeader.sizeBytes(batches, position)) {
+        for (int position = from;
+                position < to && hasBatch(batches, position);
+                position += BatchHeader.sizeBytes(batches, position)) {
             endOffset = BatchHeader.endOffset(batches, position);
         }
         return endOffset;
@@ -48,7 +55,7 @@ public final class BatchSlices {
     /** Greatest timestamp of the batches, −1 if there is none. */
     public static long maxTimestampMs(ByteBuffer batches) {
         long max = -1;
-        for (int p = batches.position(); p < batches.limit(); p += BatchHeader.sizeBytes(batches, p)) {
+        for (int p = batches.position(); hasBatch(batches, p); p += BatchHeader.sizeBytes(batches, p)) {
             max = Math.max(max, BatchHeader.maxTimestampMs(batches, p));
         }
         return max;
@@ -61,7 +68,7 @@ public final class BatchSlices {
     public static OptionalLong batchAtOrAfterTimestamp(
             ByteBuffer batches, long fromOffset, long endOffset, long timestampMs) {
         int p = positionEndingAfter(batches, fromOffset);
-        for (; p < batches.limit(); p += BatchHeader.sizeBytes(batches, p)) {
+        for (; hasBatch(batches, p); p += BatchHeader.sizeBytes(batches, p)) {
             if (BatchHeader.baseOffset(batches, p) >= endOffset) {
                 break;
             }
