@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the tests that are too long for CI, one part after the other; all parts take about four hours. Arguments select parts.
+# Runs the tests that are too long for CI, one part after the other; all parts take about five hours. Arguments select parts.
 # A failed part does not stop the others. The exit code is 1 if any part failed.
 #
 #   system      the system tests that are marked @LongRun
@@ -13,9 +13,10 @@
 #   faults      fault injection on five brokers for MINUTES (30) minutes
 #   express     fault injection on three brokers and the three stores of the express WAL for MINUTES (30) minutes
 #   fuzz        malformed requests with a random seed, and every amplified request against a small heap
+#   parsers     coverage-guided fuzzing of five groups of parsers, each for MINUTES (10) minutes
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
-all=(system sources migrations ecosystem registry kafka seeds kills faults express fuzz)
+all=(system sources migrations ecosystem registry kafka seeds kills faults express fuzz parsers)
 minutes=${MINUTES:-30}
 kills=${KILLS:-100}
 
@@ -57,6 +58,7 @@ run_fuzz() {
   mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
     -Dit.test=BadInputIT,AmplificationST -Dfuzz.seed="$RANDOM$RANDOM" -Dfuzz.requests=100000 -Dfuzz.amplified=100000 -Dtest.forks=1 -Dtest.jit=
 }
+run_parsers() { tests/fuzz-parsers.sh; }
 run_kills() {
   # The tests keep every acknowledged record's position in memory. Servers run with the JVM options of a release.
   mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
