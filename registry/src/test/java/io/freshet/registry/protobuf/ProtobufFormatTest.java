@@ -364,6 +364,7 @@ class ProtobufFormatTest {
         assertRejected("message " + "M".repeat(2000) + " {}", "1024 characters");
         assertRejected(repeated(10_001, i -> "message M" + i + " {}"), "10000 messages");
         assertRejected("message M { optional int64 a = 1 [default = '" + "9".repeat(900_000) + "']; }", "too long");
+        assertRejected("enum E {" + "A=1;".repeat(990_000) + "}", "1048576 tokens");
         assertRejected(" ".repeat(4 << 20) + "message M {}", "4194304 characters");
         assertRejected(
                 PROTO3 + "package " + "p".repeat(1000) + "; message M {"
@@ -371,6 +372,23 @@ class ProtobufFormatTest {
                 "fully qualified names");
         assertThat(parse("//c\n".repeat(250_000) + "message M {}").identity())
                 .isEqualTo(parse("message M {}").identity());
+    }
+
+    @Test
+    void aLargeDescriptorIsLimitedBeforeItIsParsed() {
+        String threeEmptyMessages = "IgAiACIA";
+        assertRejected(threeEmptyMessages.repeat(490_000), "800000 bytes");
+
+        ParsedSchema longNames = parse(repeated(1_000, i -> "message " + "M".repeat(900) + i + " {}"));
+        assertThat(parse(longNames.text("serialized")).identity()).isEqualTo(longNames.identity());
+    }
+
+    @Test
+    void aPackageMayBeNamedStream() {
+        String text = "package stream; message M {} service S { rpc A(stream.M) returns (M); }";
+
+        assertThat(parse(text).identity())
+                .isEqualTo(parse(text.replace("stream.M", "M")).identity());
     }
 
     @Test

@@ -41,6 +41,15 @@ class LimitsTest extends RegistryFixture {
     }
 
     @Test
+    void aSchemaWhoseEscapesExceedACommitIsRejected() {
+        String body = "{\"schemaType\":\"PROTOBUF\",\"schema\":\"message M {} //" + "é".repeat(750_000) + "\"}";
+
+        client.start("POST", "/subjects/s/versions", body).join().fails(42209);
+
+        assertThat(node.commits).hasValue(0);
+    }
+
+    @Test
     void aLargeListMustBeReadInPages() {
         String schema = documented("R", "é".repeat(500_000));
         for (int i = 0; i < 6; i++) {

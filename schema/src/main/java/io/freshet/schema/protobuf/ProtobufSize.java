@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.schema.protobuf;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.WireFormat;
+import io.freshet.schema.Invalid;
+import java.io.IOException;
 import java.util.List;
 
 /** Limits a schema together with its references, so that the time and memory to link, print and compare it are bounded. */
@@ -12,11 +18,45 @@ final class ProtobufSize {
     private static final int MAX_TYPES = 10_000;
     private static final int MAX_MEMBERS = 100_000;
     private static final int MAX_IMPORTS = 10_000;
+    private static final int MAX_STRUCTURE_BYTES = 800_000;
 
     private long length;
     private int types;
     private int members;
     private int imports;
+
+    /** Call it before parsing, which can allocate an object for every two bytes. */
+    static void checkDescriptor(byte[] file) throws IOException {
+        int excess = file.length - MAX_STRUCTURE_BYTES;
+        if (excess > 0
+                && excess > scalarBytes(CodedInputStream.newInstance(file), FileDescriptorProto.getDescriptor(), 0)) {
+            throw Invalid.because("The Protobuf descriptor has more than " + MAX_STRUCTURE_BYTES
+                    + " bytes apart from names and numbers; split it into several files");
+        }
+    }
+
+    /** The bytes of the scalar fields that are not repeated, also in nested messages. */
+    private static int scalarBytes(CodedInputStream in, Descriptor type, int depth) throws IOException {
+        int bytes = 0;
+        while (!in.isAtEnd()) {
+            int start = in.getTotalBytesRead();
+            int tag = in.readTag();
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            if (field == null
+                    || field.getLiteType().getWireType() != WireFormat.getTagWireType(tag)
+                    || depth > ProtobufSource.MAX_DEPTH) {
+                in.skipField(tag);
+            } else if (field.getType() == FieldDescriptor.Type.MESSAGE) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                bytes += scalarBytes(in, field.getMessageType(), depth + 1);
+                in.popLimit(outer);
+            } else {
+                in.skipField(tag);
+                bytes += field.isRepeated() ? 0 : in.getTotalBytesRead() - start;
+            }
+        }
+        return bytes;
+    }
 
     /** Call it before parsing. */
     void count(String text) {

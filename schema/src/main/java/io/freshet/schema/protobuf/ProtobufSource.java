@@ -4,8 +4,8 @@ package io.freshet.schema.protobuf;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
+import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -69,8 +69,10 @@ final class ProtobufSource {
 
     private static FileDescriptorProto fromBase64(String text) {
         try {
-            return FileDescriptorProto.parseFrom(Base64.getMimeDecoder().decode(text));
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            byte[] descriptor = Base64.getMimeDecoder().decode(text);
+            ProtobufSize.checkDescriptor(descriptor);
+            return FileDescriptorProto.parseFrom(descriptor);
+        } catch (IOException | IllegalArgumentException e) {
             throw new IllegalArgumentException(NEITHER, e);
         }
     }

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Each character of a string literal in the result is one byte; see {@link #bytes}.
  */
 final class ProtobufTokens {
+    /** Wire allocates objects for each token, before {@link ProtobufSize} can count the declarations. */
+    private static final int MAX_TOKENS = 1 << 20;
+
     private static final int TYPES_PER_SECTION = 32;
     private static final Set<String> TYPES = Set.of("message", "enum", "service");
     private static final Set<String> LABELS = Set.of("optional", "required", "repeated");
@@ -30,6 +33,7 @@ final class ProtobufTokens {
     private final StringBuilder out = new StringBuilder();
     private final List<Integer> sectionEnds = new ArrayList<>();
     private int at;
+    private int tokens;
     private int depth;
     private int topLevelTypes;
     private @Nullable Edition edition;
@@ -92,6 +96,10 @@ final class ProtobufTokens {
         if (token > at) {
             blank(token, out);
             return;
+        }
+        if (++tokens > MAX_TOKENS) {
+            throw new IllegalArgumentException(
+                    "it has more than " + MAX_TOKENS + " tokens; split it into several files");
         }
         char c = text.charAt(at);
         if (c == '"' || c == '\'') {
@@ -186,7 +194,6 @@ final class ProtobufTokens {
         } else if (depth == 0 && words == 1 && word.equals("edition")) {
             // Wire rejects editions. Their grammar is that of proto3, since features are options.
             out.append("syntax ");
-
         } else if (word.endsWith(".") && charAt(at) == '(') {
             out.append(word, 0, word.length() - 1).append(" .");
         } else {
@@ -223,7 +230,7 @@ final class ProtobufTokens {
     private boolean precedesType(String word) {
         return words == 0
                 ? valueDepth < 0 && (LABELS.contains(word) || word.equals("extend"))
-                : keyword.equals("rpc") && word.equals("stream");
+                : keyword.equals("rpc") && word.equals("stream") && charAt(at) != '.';
     }
 
     /** Reads a number with its sign as one word, and converts an integer to decimal. */
