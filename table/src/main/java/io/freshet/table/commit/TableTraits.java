@@ -10,15 +10,15 @@ import org.apache.iceberg.TableProperties;
 /**
  * What a table's catalog supports. The table's own properties record it, so that brokers and commands agree however they reach the catalog.
  *
- * @param hasRefs whether the table can have tags, and branches other than main
  * @param hasHistory whether the catalog returns snapshots other than the current one
  * @param isSelfMaintained whether the catalog compacts the table, expires its snapshots and deletes its files
  * @param canDeleteFiles false if something other than the table's metadata may refer to its files, such as a branch of the catalog
  * @param maxMetadataBytes the size below which the table's metadata is kept
  */
-public record TableTraits(
-        boolean hasRefs, boolean hasHistory, boolean isSelfMaintained, boolean canDeleteFiles, long maxMetadataBytes) {
+public record TableTraits(boolean hasHistory, boolean isSelfMaintained, boolean canDeleteFiles, long maxMetadataBytes) {
+    /** Keeps release 0.3.0 from creating tags. */
     public static final String REFS = "freshet.refs";
+
     public static final String HISTORY = "freshet.history";
     public static final String MAINTENANCE = "freshet.maintenance";
     public static final String MAX_METADATA_BYTES = "freshet.metadata.max-bytes";
@@ -31,7 +31,6 @@ public record TableTraits(
     public static TableTraits of(Map<String, String> properties) {
         boolean hasHistory = isOn(properties, HISTORY);
         return new TableTraits(
-                hasHistory && isOn(properties, REFS),
                 hasHistory,
                 !isOn(properties, MAINTENANCE),
                 hasHistory && isOn(properties, TableProperties.GC_ENABLED),

@@ -40,8 +40,7 @@ class ForwardedCatalogTest {
 
             command.openOrCreate(LINES.deadLetters(), ColumnFormat.raw, ColumnFormat.raw);
             Warehouse ofTopic = broker.forTopic(new TopicTable("Order-Lines", "id", Map.of()));
-            assertThat(TableTraits.of(ofTopic.open(LINES.deadLetters())).hasRefs())
-                    .isFalse();
+            assertThat(ofTopic.open(LINES.deadLetters()).properties()).containsEntry(TableTraits.REFS, "false");
 
             assertThat(command.drop(LINES)).isTrue();
             assertThat(broker.names()).containsExactly(TableName.parse("topics.order_lines__dlq"));
