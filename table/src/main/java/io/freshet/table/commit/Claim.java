@@ -22,16 +22,20 @@ public record Claim(String id) {
     static final String BRANCH = "freshet-backfill";
     static final String ID = "freshet.backfill";
 
-    /** Takes it from its current holder. INVALID if the catalog keeps no history, without which the outcome of the work cannot be determined. */
-    public static Claim take(Table table, String id) {
-        TableTraits traits = TableTraits.of(table);
-        if (!traits.hasHistory()) {
+    /** Throws INVALID if the catalog keeps no history, without which the outcome of the work cannot be determined. */
+    public static void requireHistory(Table table) {
+        if (!TableTraits.of(table).hasHistory()) {
             throw new FreshetException(
                     ErrorKind.INVALID,
                     "The rows of the table " + table.name()
                             + " cannot be replaced, because its catalog keeps no snapshot history. "
                             + "Publish the topic again with freshet table seek --to earliest, or set table.name to a new table");
         }
+    }
+
+    /** Takes the claim from its current holder. */
+    public static Claim take(Table table, String id) {
+        requireHistory(table);
         dropBranch(table);
         changeProperty(table, update -> update.set(ID, id));
         return new Claim(id);

@@ -172,7 +172,7 @@ class MovedConsumersST {
 
     @Test
     void aShareGroupThatIsResetToTheStartOffsetOfTheSourceReturnsToAllRecords() throws Exception {
-        OwnLink link = OwnLink.create("reset", source, cluster);
+        OwnLink link = OwnLink.create("share-reset", source, cluster);
         TopicPartition partition = link.add(link.topicWith(5));
         eventually(() -> source.admin()
                 .alterShareGroupOffsets(link.name(), Map.of(partition, 0L))
