@@ -278,21 +278,26 @@ class TableEnginesST {
     }
 
     private void verify(Topic topic) throws IOException, InterruptedException {
-        Command verify = Command.run(
-                600,
-                Map.of(),
-                "freshet",
-                "table",
-                "verify",
-                "--topic",
-                topic.topic(),
-                "--http",
-                cluster.http(1),
-                "--bootstrap-server",
-                cluster.bootstrap());
+        Command verify = tableCommand(topic, "verify");
+        if (topic.isUpsert) {
+            // The workload includes invalid records, each of which could have been a change to a row.
+            assertThat(verify.code()).as("%s", verify).isOne();
+            assertThat(verify.output()).contains("changes are dead letters");
+            Command discard = tableCommand(topic, "dlq", "discard", "--from-offset", "0");
+            assertThat(discard.code()).as("%s", discard).isZero();
+            verify = tableCommand(topic, "verify");
+        }
         report(verify.output());
         assertThat(verify.code()).as("%s", verify).isZero();
         assertThat(verify.output()).contains("Sound:");
+    }
+
+    private Command tableCommand(Topic topic, String... command) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of("table"));
+        arguments.addAll(List.of(command));
+        arguments.addAll(List.of("--topic", topic.topic(), "--http", cluster.http(1)));
+        arguments.addAll(List.of("--bootstrap-server", cluster.bootstrap()));
+        return Command.run(600, Map.of(), "freshet", arguments.toArray(String[]::new));
     }
 
     private static Map<Integer, PartitionProgress> progress(Table table) {
