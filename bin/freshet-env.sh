@@ -55,7 +55,7 @@ freshet_home() {
 
 # Succeeds if a source file below $1 is newer than the file $2. The directory $3, if given, is ignored.
 freshet_stale() {
-  [ -n "$(find "$1" \( -path '*/target' -o -path "${3:-}" \) -prune -o \( -path '*/src/main/*' -o -name pom.xml -o -path "$1/config/*" \) -type f -newer "$2" -print -quit)" ]
+  [ -n "$(find "$1" \( -path '*/target' -o -path "${3:-}" \) -prune -o \( -path '*/src/main/*' -o -path '*/src/harness/*' -o -name pom.xml -o -path "$1/config/*" \) -type f -newer "$2" -print -quit)" ]
 }
 
 freshet_build() {

@@ -22,7 +22,7 @@ kills=${KILLS:-100}
 
 run_system() {
   local classes
-  classes=$(grep -rlx ' *@LongRun' tests/src/test/java | sed 's|.*/||; s|\.java$||' | paste -sd,)
+  classes=$(grep -rlx --include='*.java' ' *@LongRun' tests/src features | sed 's|.*/||; s|\.java$||' | paste -sd,)
   mvn -B -ntp -Dquick -pl tests -am verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
     -Dit.test="$classes"
 }

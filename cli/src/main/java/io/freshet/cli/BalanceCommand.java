@@ -4,7 +4,9 @@ package io.freshet.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.freshet.broker.inspect.BalancePages;
 import io.freshet.cli.client.ClientFile;
+import io.freshet.cli.fleet.Fleet;
 import io.freshet.cli.http.HttpLogin;
+import io.freshet.cli.http.NodePage;
 import io.freshet.cli.output.Printing;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -94,7 +96,7 @@ final class BalanceCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         What asked = what == null ? new What() : what;
-        NodePage page = NodePage.get("/api/balance", http, data, HttpLogin.of(commandConfig));
+        NodePage page = NodePage.get("/api/balance", Fleet.httpAddresses(http, data), HttpLogin.of(commandConfig));
         if (asked.pause || asked.resume) {
             setEnabled(
                     asked.resume,

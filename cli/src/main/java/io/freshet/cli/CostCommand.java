@@ -3,7 +3,9 @@ package io.freshet.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.freshet.broker.cost.CostReport;
+import io.freshet.cli.fleet.Fleet;
 import io.freshet.cli.http.HttpLogin;
+import io.freshet.cli.http.NodePage;
 import io.freshet.cli.output.Printing;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -52,7 +54,7 @@ final class CostCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NodePage page = NodePage.get("/api/cost", http, data, login);
+        NodePage page = NodePage.get("/api/cost", Fleet.httpAddresses(http, data), login);
         CostText.lines(page.as(CostReport.class), Math.max(0, top)).forEach(print::text);
         print.json(page.as(JsonNode.class));
         return 0;

@@ -6,21 +6,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.server.BrokerServer;
-import io.freshet.cli.http.Catalogs;
 import io.freshet.cli.http.HttpLogin;
+import io.freshet.cli.http.NodePage;
+import io.freshet.cli.table.Catalogs;
 import io.freshet.common.SavedText;
 import io.freshet.table.catalog.Warehouse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole server with the settings of {@code freshet up --secure}. */
+@Tag("slow")
+@Tag("security")
 class SecureDemoTest {
     @TempDir
     Path data;
@@ -42,7 +47,7 @@ class SecureDemoTest {
             }
             assertThat(server.httpUrl().orElseThrow()).startsWith("https://localhost:");
             String cluster = NodePage.get(
-                            "/api/cluster", server.httpUrl().get(), null, HttpLogin.of(again.clientFile()))
+                            "/api/cluster", List.of(server.httpUrl().get()), HttpLogin.of(again.clientFile()))
                     .json();
             assertThat(cluster).contains(server.clusterId());
             try (Warehouse tables =

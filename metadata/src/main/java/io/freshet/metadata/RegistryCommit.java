@@ -5,8 +5,8 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.registry.RegistryStore;
 import io.freshet.common.registry.RegistryStore.Change;
-import io.freshet.metadata.command.CommandReader;
-import io.freshet.metadata.command.CommandWriter;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -25,14 +25,14 @@ public record RegistryCommit(long revision, int parentChecksum, List<Change> cha
         changes = List.copyOf(changes);
     }
 
-    public static RegistryCommit read(CommandReader in) {
+    public static RegistryCommit read(WireReader in) {
         return new RegistryCommit(
                 in.readLong(),
                 in.readInt(),
                 in.readList(from -> new Change(from.readString(), from.readNullableString())));
     }
 
-    public void write(CommandWriter out) {
+    public void write(WireWriter out) {
         out.writeLong(revision);
         out.writeInt(parentChecksum);
         out.writeList(changes, (to, change) -> {
@@ -42,7 +42,7 @@ public record RegistryCommit(long revision, int parentChecksum, List<Change> cha
     }
 
     public ByteBuffer encode() {
-        CommandWriter out = new CommandWriter((short) 0);
+        WireWriter out = new WireWriter((short) 0);
         write(out);
         return out.written();
     }

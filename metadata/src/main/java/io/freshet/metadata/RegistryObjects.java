@@ -4,7 +4,7 @@ package io.freshet.metadata;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
-import io.freshet.metadata.command.CommandReader;
+import io.freshet.rpc.WireReader;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
@@ -69,8 +69,7 @@ public final class RegistryObjects {
         }
         RegistryCommit commit;
         try {
-            CommandReader in =
-                    new CommandReader("a commit", (short) 0, bytes.slice(HEADER_BYTES, crcAt - HEADER_BYTES));
+            WireReader in = new WireReader("a commit", (short) 0, bytes.slice(HEADER_BYTES, crcAt - HEADER_BYTES));
             commit = RegistryCommit.read(in);
             in.requireEnd();
         } catch (FreshetException e) {

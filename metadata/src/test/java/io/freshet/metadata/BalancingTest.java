@@ -38,10 +38,13 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three voters keep four brokers even, which are played by the test: they report loads and fulfil wishes. */
+@Tag("slow")
+@Tag("cluster")
 class BalancingTest {
     private static final int FIRST_PORT = 9193;
     private static final int BROKERS = 4;

@@ -20,6 +20,7 @@ import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,8 @@ class ElectedCommandsTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("cluster")
     void aVoterWithoutTheControllerRoleStillReceivesAllSegments() throws IOException {
         quorum.stop(3);
         TestNode broker = quorum.node(1);

@@ -40,10 +40,13 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers' sessions and what follows from their end, on a real log and a clock that the test sets. */
+@Tag("slow")
+@Tag("cluster")
 class FailoverTest {
     private static final long SESSION_MS = 3000;
 

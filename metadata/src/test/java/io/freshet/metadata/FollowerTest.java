@@ -32,10 +32,13 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker without a vote that keeps only the manifests of the streams that it leads, beside a voter that keeps everything. */
+@Tag("slow")
+@Tag("cluster")
 class FollowerTest {
     private static final String VOTER = "localhost:9093";
     private static final int FOLLOWER_ID = 2;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,8 @@ class HistoryTest {
 
     /** Most voters were restored from a backup; one kept log and tables of what they have lost. */
     @Test
+    @Tag("slow")
+    @Tag("cluster")
     void followsALeaderThatCutsItsHistory() {
         Path directory = directory("quorum");
         try (TestQuorum quorum = TestQuorum.start(directory, FreshetVersion.SUPPORTED)) {

@@ -28,10 +28,13 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A snapshot file of more than 2 GiB, whose real records are beyond the positions that Kafka's classes can address. */
+@Tag("slow")
+@Tag("cluster")
 class LargeSnapshotTest {
     private static final String VOTER = "localhost:9093";
     private static final int PADDING_BATCH_BYTES = 4 << 20;

@@ -27,10 +27,13 @@ import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.Snapshots;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node without a vote: the same records, state machine and snapshots, fetched from the voter over Raft's own requests. */
+@Tag("slow")
+@Tag("cluster")
 class ObserverTest {
     private static final String VOTER = "localhost:9093";
     private static final int OBSERVER_ID = 2;

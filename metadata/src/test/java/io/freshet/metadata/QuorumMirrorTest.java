@@ -40,10 +40,13 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.requests.ApiError;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The asynchronous mirror of three voters, and their restore. */
+@Tag("slow")
+@Tag("cluster")
 class QuorumMirrorTest {
     private static final long NEVER_MS = TimeUnit.HOURS.toMillis(1);
     private static final int SEGMENTS_PER_SNAPSHOT = 6;

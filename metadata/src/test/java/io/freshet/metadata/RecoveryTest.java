@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.ConfigurationsImage;
 import org.apache.kafka.image.TopicsImage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,8 @@ class RecoveryTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("slow")
+    @Tag("cluster")
     void reachesTheSameStateByEveryWay(long seed, @TempDir Path copies) {
         TestNode.format(directory);
         RandomChanges changes = new RandomChanges(seed);
@@ -105,6 +108,8 @@ class RecoveryTest {
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
+    @Tag("slow")
+    @Tag("cluster")
     void keepsManifestsWholeAfterEveryCommand(long seed) {
         TestNode.format(directory);
         RandomChanges changes = new RandomChanges(seed);

@@ -7,10 +7,13 @@ import io.freshet.objectstore.testing.S3Server;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The S3 store against a real server in this JVM that keeps its objects on disk and can be restarted. */
+@Tag("slow")
+@Tag("storage")
 class S3DiskStoreTest extends ObjectStoreContract {
     private final StoreFixture fixture = new StoreFixture();
 

@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The S3 store on a directory bucket, as a server in this JVM imitates it: it lists in no order and goes on only by tokens. */
+@Tag("slow")
+@Tag("storage")
 class S3ExpressTest extends ObjectStoreContract {
     private final StoreFixture fixture = new StoreFixture();
     private PeculiarS3 server;

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -93,6 +94,8 @@ class S3PeculiaritiesTest {
     @EnumSource(
             value = Quirk.class,
             names = {"MD5_FOR_DELETES", "NO_RIGHT_TO_DELETES"})
+    @Tag("slow")
+    @Tag("storage")
     void aStoreThatRefusesToDeleteSeveralIsAskedToDeleteOneByOne(Quirk quirk) {
         server.be(quirk);
         get(StoreProbe.check(store, fixture.scheduler, fixture.randomness));

@@ -67,6 +67,11 @@ public interface KafkaRequest extends Caller {
         return false;
     }
 
+    /** Whether the client's requests can start to arrive through another broker without a change of leader. */
+    default boolean mayChangePath() {
+        return isRelayed() || !clientZone().isEmpty();
+    }
+
     /** Counts partitions of one topic that are to be created or deleted; false, and not counted, if the client's quota is used up. */
     default boolean mayChangePartitions(int count) {
         return true;

@@ -28,12 +28,17 @@ final class Findings {
         listener.finding(finding);
     }
 
+    /** Adds a finding for a key that has no object ID. */
+    void add(Finding.Kind kind, String key, String message) {
+        add(Finding.ofObject(kind, key, -1, -1, message));
+    }
+
     /** Adds the finding for an object that failed to load, or rethrows {@code failure} if the object is not corrupt. */
     void addCorrupt(String key, FreshetException failure) {
         if (failure.kind() != ErrorKind.CORRUPT) {
             throw failure;
         }
-        add(Finding.ofObject(Finding.Kind.DAMAGED, key, -1, -1, String.valueOf(failure.getMessage())));
+        add(Finding.Kind.DAMAGED, key, String.valueOf(failure.getMessage()));
     }
 
     /** Reports a problem that has lost no records. */

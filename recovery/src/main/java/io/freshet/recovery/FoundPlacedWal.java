@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
-import io.freshet.common.FreshetException;
-import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.WalState;
-import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.Finding.Kind;
-import java.util.ArrayList;
+import io.freshet.wal.s3.WalExtent;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -28,17 +25,8 @@ final class FoundPlacedWal {
     FoundPlacedWal(PlacedWal wal, ParallelReads reads, Findings findings) {
         this.wal = wal;
         this.findings = findings;
-        this.notedEnd = readEnd(wal, findings);
+        this.notedEnd = wal.notedEnd(findings);
         this.slots = wal.readAll(reads, wal.list(0).headSet(notedEnd.orElse(Long.MAX_VALUE)), wal.counting(), true);
-    }
-
-    private static OptionalLong readEnd(PlacedWal wal, Findings findings) {
-        try {
-            return wal.notedEnd();
-        } catch (FreshetException e) {
-            findings.addCorrupt(ObjectKeys.walEndKey(wal.brokerId(), wal.epoch()), e);
-            return OptionalLong.empty();
-        }
     }
 
     PlacedWal wal() {
@@ -73,17 +61,11 @@ final class FoundPlacedWal {
     private void reportStores() {
         boolean isComplete = notedEnd.isPresent()
                 && slots.values().stream().filter(SlotCopies::hasData).count() == notedEnd.getAsLong();
-        if (isComplete || wal.hasEnoughStores()) {
-            wal.problems().forEach(problem -> findings.warn(wal + ": " + problem));
-        } else {
-            findings.add(Finding.ofObject(
-                    Kind.MISSING,
-                    ObjectKeys.walPrefix(wal.brokerId(), wal.epoch()),
-                    -1,
-                    -1,
-                    "the " + wal + " may hold acknowledged records that cannot be read: " + wal.describeProblems()
-                            + ". Restore access, or pass a store's new address with --wal-store"));
-        }
+        wal.reportStores(
+                findings,
+                isComplete,
+                "the " + wal + " may hold acknowledged records that cannot be read: " + wal.describeProblems()
+                        + ". Restore access, or pass a store's new address with --wal-store");
     }
 
     private FoundWal.Usable ofSingleStore(Map<Long, Long> committedEnds) {
@@ -95,7 +77,7 @@ final class FoundPlacedWal {
 
     /** Fences are ignored: without a noted end, the first slot without data is the end. */
     private FoundWal.Usable ofExpress(Map<Long, Long> committedEnds) {
-        long requiredEnd = notedEnd.orElse(SlotCopies.acknowledgedEnd(slots.values()));
+        long requiredEnd = SlotCopies.extent(0, notedEnd, slots).requiredEndSlot();
         FoundWal found = new FoundWal(wal.brokerId(), wal.epoch(), true);
         for (List<SlotCopies> run : runs()) {
             long runEnd = run.get(run.size() - 1).number() + 1;
@@ -109,12 +91,10 @@ final class FoundPlacedWal {
         FoundWal.Usable part = found.usable(committedEnds);
         long end = part.wal().sealedEndSlot();
         if (end < requiredEnd && part.lost().isEmpty()) {
-            findings.add(Finding.ofObject(
+            findings.add(
                     Kind.MISSING,
                     wal.key(end),
-                    -1,
-                    -1,
-                    "the slot is in none of the stores, but the " + wal + " continues to slot " + requiredEnd));
+                    "the slot is in none of the stores, but the " + wal + " continues to slot " + requiredEnd);
         }
         boolean isTrueEnd = end >= requiredEnd
                 && wal.hasEnoughStores()
@@ -128,18 +108,17 @@ final class FoundPlacedWal {
 
     /** The groups of consecutive slots with data. */
     private List<List<SlotCopies>> runs() {
-        List<List<SlotCopies>> runs = new ArrayList<>();
-        long next = -1;
-        for (SlotCopies slot : slots.values()) {
-            if (slot.hasData()) {
-                if (slot.number() != next) {
-                    runs.add(new ArrayList<>());
-                }
-                runs.get(runs.size() - 1).add(slot);
-                next = slot.number() + 1;
-            }
-        }
-        return runs;
+        return slots.keySet().stream()
+                .filter(slot -> hasData(slot) && !hasData(slot - 1))
+                .map(start ->
+                        slots.subMap(start, WalExtent.find(start, this::hasData).endSlot()))
+                .map(run -> List.copyOf(run.values()))
+                .toList();
+    }
+
+    private boolean hasData(long number) {
+        SlotCopies slot = slots.get(number);
+        return slot != null && slot.hasData();
     }
 
     /**

@@ -4,6 +4,7 @@ package io.freshet.recovery;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
+import io.freshet.wal.s3.WalExtent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -81,38 +82,35 @@ final class FoundWal {
                 lost.isEmpty() ? -1 : kept.end);
     }
 
-    /** Sound slots that follow one another; {@code end} is exclusive. A last one may be empty. */
-    private static final class Run {
-        private final long start;
-        private long end;
-        private final List<StreamSegment> segments = new ArrayList<>();
-
-        Run(long start) {
-            this.start = start;
-            this.end = start;
-        }
-    }
+    /** Consecutive slots with data. A last run may be empty. */
+    private record Run(long start, long end, List<StreamSegment> segments) {}
 
     private List<Run> runs() {
         List<Run> runs = new ArrayList<>();
-        Run run = new Run(slots.isEmpty() ? 0 : slots.firstKey());
         for (Map.Entry<Long, Slot> entry : slots.entrySet()) {
-            Slot slot = entry.getValue();
-            if (slot.isSound && !slot.isFence && entry.getKey() == run.end) {
-                run.end++;
-                run.segments.addAll(slot.segments);
-            } else if (slot.isSound) {
-                runs.add(run);
-                run = new Run(entry.getKey());
-                if (slot.isFence) {
-                    break; // nothing behind it was ever acknowledged
+            if (entry.getValue().isSound && (entry.getValue().isFence || !hasData(entry.getKey() - 1))) {
+                runs.add(runFrom(entry.getKey()));
+                if (entry.getValue().isFence) {
+                    break; // no later slot was acknowledged
                 }
-                run.end++;
-                run.segments.addAll(slot.segments);
             }
         }
-        runs.add(run);
-        return runs;
+        return runs.isEmpty() ? List.of(runFrom(slots.isEmpty() ? 0 : slots.firstKey())) : runs;
+    }
+
+    private Run runFrom(long start) {
+        long end = WalExtent.find(start, this::hasData).endSlot();
+        return new Run(
+                start,
+                end,
+                slots.subMap(start, end).values().stream()
+                        .flatMap(slot -> slot.segments.stream())
+                        .toList());
+    }
+
+    private boolean hasData(long number) {
+        Slot slot = slots.get(number);
+        return slot != null && slot.isSound && !slot.isFence;
     }
 
     private static boolean isCommitted(Run run, Map<Long, Long> committedEnds) {

@@ -58,7 +58,7 @@ public final class Fsck {
         this.reads = reads;
         this.deep = deep;
         this.findings = new Findings(listener);
-        this.wals = new WalFsck(listener, node, store, reads, deep, findings, placed);
+        this.wals = new WalFsck(listener, node, placed, reads, deep, findings);
     }
 
     /**
@@ -111,7 +111,8 @@ public final class Fsck {
         listener.progress("fsck: " + objects + " objects verified; checking the manifests");
         node.forEachStream(this::checkStream);
         listener.progress("fsck: " + streams + " manifests verified; checking the S3 WALs and the bucket");
-        wals.run();
+        List<StoragePages.Wal> knownWals = node.wals();
+        long slots = knownWals.stream().mapToLong(wals::check).sum();
         RegistryFsck.run(store, reads, overview.registryRevision(), findings, listener);
         store.forEachPage(ObjectKeys.DATA_PREFIX, this::checkListed);
         return new Report(
@@ -122,8 +123,8 @@ public final class Fsck {
                 objectBytes,
                 streams,
                 segments,
-                wals.walCount(),
-                wals.slotCount(),
+                knownWals.size(),
+                slots,
                 retired,
                 young,
                 findings.count(),

@@ -14,6 +14,7 @@ import io.freshet.objectstore.ObjectStore.ObjectStat;
 import io.freshet.storage.StorageConfig;
 import io.freshet.storage.format.SegmentTrailer;
 import io.freshet.storage.inspect.ObjectLayout;
+import io.freshet.wal.s3.WalExtent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Finds the records in a bucket that a cluster restored from its mirror would not serve. There are none unless the mirror was off or
@@ -131,33 +131,33 @@ final class MirrorGaps {
 
     /** Slots after a missing one were not acknowledged, or were trimmed after an upload that {@link #readObjects} finds. */
     private void readWals() {
-        Map<String, Long> nextSlots = new HashMap<>();
-        manifests.wals().forEach(wal -> nextSlots.put(wal.brokerId() + "/" + wal.brokerEpoch(), wal.startSlot()));
-        Set<String> unsealed = manifests.wals().stream()
-                .filter(wal -> !wal.isSealed())
-                .map(wal -> wal.brokerId() + "/" + wal.brokerEpoch())
-                .collect(Collectors.toSet());
-        List<String> recovered = new ArrayList<>();
-        List<String> unknown = new ArrayList<>();
+        Map<PlacedWals.Name, NavigableMap<Long, String>> listed = new HashMap<>();
         store.forEachPage(
                 ObjectKeys.WAL_PREFIX,
                 page -> page.forEach(object -> ObjectKeys.slot(object.key())
                         .filter(slot -> !WalEpochs.isExpress(slot.brokerEpoch()))
-                        .ifPresent(slot -> {
-                            String wal = slot.brokerId() + "/" + slot.brokerEpoch();
-                            Long next = nextSlots.get(wal);
-                            if (next == null) {
-                                unknown.add(object.key());
-                            } else if (next == slot.number()) {
-                                nextSlots.put(wal, next + 1);
-                                recovered.add(object.key());
-                            } else if (next < slot.number() && unsealed.contains(wal)) {
-                                missingSlots.add(ObjectKeys.slotKey(slot.brokerId(), slot.brokerEpoch(), next));
-                            }
-                        })));
+                        .ifPresent(slot -> listed.computeIfAbsent(PlacedWals.Name.of(slot), name -> new TreeMap<>())
+                                .put(slot.number(), object.key()))));
+        List<String> recovered = new ArrayList<>();
+        for (WalState wal : manifests.wals()) {
+            NavigableMap<Long, String> keys = listed.remove(new PlacedWals.Name(wal.brokerId(), wal.brokerEpoch()));
+            if (keys != null) {
+                // The slots have not been read, so any later one counts as evidence of a gap.
+                WalExtent extent =
+                        WalExtent.find(wal.startSlot(), keys::containsKey).requiring(keys.lastKey());
+                recovered.addAll(keys.subMap(wal.startSlot(), extent.endSlot()).values());
+                if (extent.hasGap() && !wal.isSealed()) {
+                    missingSlots.add(ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), extent.endSlot()));
+                }
+            }
+        }
         slots = recovered.size();
         forEachSegment(recovered, this::addRecovered);
-        forEachSegment(unknown, this::checkUnreferenced);
+        forEachSegment(
+                listed.values().stream()
+                        .flatMap(unknown -> unknown.values().stream())
+                        .toList(),
+                this::checkUnreferenced);
     }
 
     private void addRecovered(SegmentTrailer trailer) {

@@ -22,12 +22,16 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * An express WAL, or an S3 WAL in a store of its own. Its slots are the union of the stores that count and, for an express WAL, of
- * the copies in the cluster's object store. The methods block; only {@link #read} may be called by several threads.
+ * A WAL and its stores. Its slots are the union of the stores that count. The cluster's object store is the only store of a WAL without
+ * {@code places}, and holds copies for an express WAL. The methods block; only {@link #read} may be called by several threads.
  */
 record PlacedWal(OpenStore main, int brokerId, long epoch, int version, List<WalPlace> places) {
     boolean isExpress() {
         return WalEpochs.isExpress(epoch);
+    }
+
+    private boolean usesMainStore() {
+        return places.isEmpty() || isExpress();
     }
 
     String key(long slot) {
@@ -105,9 +109,28 @@ record PlacedWal(OpenStore main, int brokerId, long epoch, int version, List<Wal
         return String.join("; ", problems());
     }
 
+    /** Stores that do not count are warnings, unless they can hide slots: then {@code message} is a finding. */
+    void reportStores(Findings findings, boolean isEndKnown, String message) {
+        if (isEndKnown || hasEnoughStores()) {
+            problems().forEach(problem -> findings.warn(this + ": " + problem));
+        } else {
+            findings.add(Kind.MISSING, ObjectKeys.walPrefix(brokerId, epoch), message);
+        }
+    }
+
     /** The end in the cluster's object store. Fails with CORRUPT if that object is damaged. */
     OptionalLong notedEnd() {
         return main.await(WalNotes.readEnd(main.writable(), brokerId, epoch));
+    }
+
+    /** Reports a damaged end as a finding, and treats it as absent. */
+    OptionalLong notedEnd(Findings findings) {
+        try {
+            return notedEnd();
+        } catch (FreshetException e) {
+            findings.addCorrupt(ObjectKeys.walEndKey(brokerId, epoch), e);
+            return OptionalLong.empty();
+        }
     }
 
     /** The slots from {@code fromSlot} on that have an object, data or fence, in a place that counts. */
@@ -118,7 +141,7 @@ record PlacedWal(OpenStore main, int brokerId, long epoch, int version, List<Wal
     NavigableSet<Long> list(long fromSlot, List<WalPlace> stores) {
         NavigableSet<Long> slots = new TreeSet<>();
         stores.forEach(place -> place.client().request(this::listIn).ifPresent(slots::addAll));
-        if (isExpress()) {
+        if (usesMainStore()) {
             slots.addAll(listIn(main));
         }
         return slots.tailSet(fromSlot, true);
@@ -151,7 +174,7 @@ record PlacedWal(OpenStore main, int brokerId, long epoch, int version, List<Wal
         List<SlotCopies.Copy> inStores = stores.stream()
                 .flatMap(place -> place.client().request(store -> copyIn(store, slot, deep)).stream())
                 .toList();
-        List<SlotCopies.Copy> inMain = isExpress() ? copyInMain(slot, deep) : List.of();
+        List<SlotCopies.Copy> inMain = usesMainStore() ? copyInMain(slot, deep) : List.of();
         List<SlotCopies.Copy> all =
                 Stream.concat(inMain.stream(), inStores.stream()).toList();
         return new SlotCopies(

@@ -7,6 +7,7 @@ import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import io.freshet.storage.format.SegmentTrailer;
+import io.freshet.wal.s3.WalExtent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -131,13 +132,13 @@ final class PlacedWalGaps {
                             : "try bin/freshet storage fsck --rebuild, which does not need the mirror"));
             return;
         }
-        long hole = start;
-        for (SlotCopies slot = found.get(hole); slot != null && slot.hasData(); slot = found.get(++hole)) {
+        WalExtent extent = SlotCopies.extent(start, end, found);
+        long hole = extent.endSlot();
+        for (SlotCopies slot : found.headMap(hole).values()) {
             slots++;
             recovered.addAll(slot.trailers());
         }
-        boolean hasHole = hole < end.orElse(SlotCopies.acknowledgedEnd(found.values()));
-        if (hasHole || (end.isEmpty() && !wal.hasEnoughStores())) {
+        if (extent.hasGap() || (end.isEmpty() && !wal.hasEnoughStores())) {
             found.tailMap(hole).values().forEach(slot -> unreferenced.addAll(slot.trailers()));
             reportUnreadable(state, wal, hole);
         }

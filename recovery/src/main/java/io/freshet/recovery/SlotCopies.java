@@ -6,8 +6,10 @@ import io.freshet.storage.format.SegmentTrailer;
 import io.freshet.storage.format.SlotObjects;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.ObjectLayout;
-import java.util.Collection;
+import io.freshet.wal.s3.WalExtent;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,10 +44,14 @@ record SlotCopies(
         return trailers().stream().map(SegmentTrailer::segment).toList();
     }
 
-    /** The end of the slots that the owner is known to have acknowledged, according to {@code slots}. */
-    static long acknowledgedEnd(Collection<SlotCopies> slots) {
-        return slots.stream()
-                .mapToLong(slot -> SlotObjects.acknowledgedSlots(slot.trailers()))
-                .reduce(0, Math::max);
+    /** Where the WAL with these slots ends. Only slots with data are evidence of a gap. */
+    static WalExtent extent(long startSlot, OptionalLong recordedEnd, Map<Long, SlotCopies> slots) {
+        return WalExtent.find(
+                        startSlot,
+                        recordedEnd,
+                        slot -> slots.containsKey(slot) && slots.get(slot).hasData())
+                .requiring(slots.values().stream()
+                        .mapToLong(slot -> SlotObjects.acknowledgedSlots(slot.trailers()))
+                        .reduce(0, Math::max));
     }
 }

@@ -8,6 +8,7 @@ import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
+import io.freshet.wal.s3.WalExtent;
 import io.freshet.wal.s3.WalNotes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -158,14 +159,10 @@ public final class WalEnding {
         NavigableMap<Long, SlotCopies> all = wal.readAll(reads, requireIdle(wal, fromSlot, stores), stores, true);
         NavigableMap<Long, SlotCopies> slots = new TreeMap<>(all.headMap(noted.orElse(Long.MAX_VALUE)));
         slots.values().removeIf(slot -> !slot.hasData());
-        long requiredEnd = noted.orElse(SlotCopies.acknowledgedEnd(slots.values()));
-        long end = fromSlot;
-        while (slots.containsKey(end)) {
-            end++;
-        }
-        end = Math.min(end, noted.orElse(end));
+        WalExtent extent = SlotCopies.extent(fromSlot, noted, slots);
+        long end = extent.endSlot();
         if (!options.assumesStopped()) {
-            requireObstacle(wal, fromSlot, requiredEnd, noted.isPresent());
+            requireObstacle(wal, fromSlot, extent.requiredEndSlot(), noted.isPresent());
         }
         Collection<SlotCopies> kept = slots.headMap(end).values();
         Collection<SlotCopies> discarded = slots.tailMap(end).values();
@@ -179,7 +176,7 @@ public final class WalEnding {
             writeEnd(wal, end);
         }
         List<String> losses = new ArrayList<>();
-        if (end < requiredEnd) {
+        if (extent.hasGap()) {
             losses.add("the records in slot " + wal.key(end) + ", which has no readable copy, and in all later slots");
         } else if (noted.isEmpty() && !wal.hasEnoughStores()) {
             losses.add("any records in later slots that only the unavailable stores hold");
@@ -213,11 +210,9 @@ public final class WalEnding {
     }
 
     private void requireObstacle(PlacedWal wal, long fromSlot, long requiredEnd, boolean hasEnd) {
-        NavigableMap<Long, SlotCopies> counted = wal.readAll(reads, fromSlot, true);
-        long readable = counted.headMap(requiredEnd).values().stream()
-                .filter(SlotCopies::hasData)
-                .count();
-        if (readable >= requiredEnd - fromSlot && (hasEnd || wal.hasEnoughStores())) {
+        WalExtent counted =
+                SlotCopies.extent(fromSlot, OptionalLong.of(requiredEnd), wal.readAll(reads, fromSlot, true));
+        if (!counted.hasGap() && (hasEnd || wal.hasEnoughStores())) {
             throw invalid("No slot of the " + wal + " from " + wal.key(fromSlot) + " on is lost, and "
                     + (hasEnd ? "it already has an end" : "enough of its stores are available")
                     + ", so brokers take it over automatically. Check the key, and the brokers' access to the stores");

@@ -2,128 +2,185 @@
 package io.freshet.recovery;
 
 import io.freshet.broker.inspect.StoragePages;
+import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.Finding.Kind;
+import java.util.Collection;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /**
- * Verifies the slots of the S3 WALs that the quorum knows: those from a WAL's start to its seal, or, while it is written, to the
- * last acknowledged one. Where a WAL ends that another broker writes only that broker can tell; what it has is verified.
- * A slot that looks wrong counts only if the WAL still needs it when asked again. Used by one thread, which has reads done by others.
+ * Verifies the S3 and express WALs that the quorum knows. Lost redundancy is a warning; whatever prevents a takeover is a
+ * finding. A problem counts only if the WAL still needs the slot afterwards. Used by one thread.
  */
 final class WalFsck {
     private static final long NO_END = -1;
 
     private final RecoveryListener listener;
     private final NodeStorage node;
-    private final OpenStore store;
+    private final PlacedWals placed;
     private final ParallelReads reads;
     private final boolean deep;
     private final Findings findings;
-    private final PlacedWalFsck placed;
-    private long wals;
-    private long slots;
 
     WalFsck(
             RecoveryListener listener,
             NodeStorage node,
-            OpenStore store,
+            PlacedWals placed,
             ParallelReads reads,
             boolean deep,
-            Findings findings,
-            PlacedWals placedWals) {
-        this.placed = new PlacedWalFsck(node, placedWals, reads, deep, findings);
+            Findings findings) {
         this.listener = listener;
         this.node = node;
-        this.store = store;
+        this.placed = placed;
         this.reads = reads;
         this.deep = deep;
         this.findings = findings;
     }
 
-    void run() {
-        node.wals().forEach(this::check);
+    /** Returns the number of slots that were verified. */
+    long check(StoragePages.Wal state) {
+        if (state.stores().isEmpty()) {
+            return checkInMainStore(state);
+        }
+        return isFreed(state) ? 0 : checkInWalStores(state);
     }
 
-    private void check(StoragePages.Wal wal) {
-        wals++;
-        if (!wal.stores().isEmpty()) {
-            slots += placed.check(wal);
-            return;
-        }
-        long end = endOf(wal);
-        SortedSet<Long> listed = list(wal);
+    /** Only the seal or the owner determines which slots must exist. The others are verified if they do. */
+    private long checkInMainStore(StoragePages.Wal state) {
+        PlacedWal wal = placed.of(nameOf(state), WalPlacement.MAIN);
+        long end = isSealed(state) ? state.sealedEndSlot() : state.acknowledgedEndSlot();
+        Set<Long> slots = new TreeSet<>(wal.list(state.startSlot()));
         if (end == NO_END) {
-            listener.progress("fsck: broker " + wal.brokerId() + " epoch " + wal.brokerEpoch()
-                    + " is writing a WAL whose end is unknown to this node: verifying its " + listed.size()
+            listener.progress("fsck: broker " + state.brokerId() + " epoch " + state.brokerEpoch()
+                    + " is writing a WAL whose end is unknown to this node: verifying its " + slots.size()
                     + " existing slots; run fsck against that broker to detect missing slots");
-            verify(wal, listed.stream().mapToLong(slot -> slot), NO_END);
-        } else {
-            verify(wal, LongStream.range(wal.startSlot(), end), end);
-            verify(wal, listed.tailSet(Math.max(end, wal.startSlot())).stream().mapToLong(slot -> slot), NO_END);
         }
+        LongStream.range(state.startSlot(), end).forEach(slots::add);
+        reads.forEach(
+                List.copyOf(slots),
+                slot -> ObjectVerdict.of(wal.main(), wal.key(slot), ObjectVerdict.ANY_SIZE, deep),
+                verdict -> checkObject(state, verdict, end));
+        return slots.size();
     }
 
-    private static long endOf(StoragePages.Wal wal) {
-        return wal.sealedEndSlot() == WalState.NOT_SEALED ? wal.acknowledgedEndSlot() : wal.sealedEndSlot();
-    }
-
-    private SortedSet<Long> list(StoragePages.Wal wal) {
-        SortedSet<Long> listed = new TreeSet<>();
-        String before =
-                wal.startSlot() == 0 ? "" : ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), wal.startSlot() - 1);
-        store.forEachPage(
-                ObjectKeys.walPrefix(wal.brokerId(), wal.brokerEpoch()),
-                before,
-                page -> page.forEach(
-                        object -> ObjectKeys.slot(object.key()).ifPresent(slot -> listed.add(slot.number()))));
-        return listed;
-    }
-
-    private void verify(StoragePages.Wal wal, LongStream numbers, long end) {
-        List<String> keys = numbers.mapToObj(slot -> ObjectKeys.slotKey(wal.brokerId(), wal.brokerEpoch(), slot))
-                .toList();
-        reads.forEach(keys, key -> ObjectVerdict.of(store, key, ObjectVerdict.ANY_SIZE, deep), verdict -> {
-            slots++;
-            verdict.findings().forEach(finding -> addIfStillNeeded(finding, end));
-            if (end != NO_END && verdict.findings().isEmpty() && verdict.isFence()) {
-                addIfStillNeeded(
-                        Finding.ofObject(
-                                Kind.CONTRADICTION,
-                                verdict.key(),
-                                -1,
-                                -1,
-                                "the slot is a fence, but the WAL continues to slot " + end),
-                        end);
+    private void checkObject(StoragePages.Wal state, ObjectVerdict verdict, long end) {
+        long slot = ObjectKeys.slot(verdict.key()).orElseThrow().number();
+        for (Finding finding : verdict.findings()) {
+            if ((slot < end || finding.kind() != Kind.MISSING) && isStillNeeded(state, slot)) {
+                findings.add(finding);
             }
-        });
+        }
+        if (slot < end && verdict.findings().isEmpty() && verdict.isFence() && isStillNeeded(state, slot)) {
+            findings.add(
+                    Kind.CONTRADICTION, verdict.key(), "the slot is a fence, but the WAL continues to slot " + end);
+        }
     }
 
-    /** What was trimmed since its WAL was asked for, or vanished from where nothing need be, is no finding. */
-    private void addIfStillNeeded(Finding finding, long end) {
-        if (finding.kind() == Kind.MISSING && end == NO_END) {
-            return;
+    private long checkInWalStores(StoragePages.Wal state) {
+        PlacedWal wal = placed.of(nameOf(state), new WalPlacement(1, state.stores()));
+        OptionalLong notedEnd = wal.notedEnd(findings);
+        OptionalLong recordedEnd = isSealed(state) ? OptionalLong.of(state.sealedEndSlot()) : notedEnd;
+        NavigableMap<Long, SlotCopies> slots = wal.readAll(reads, state.startSlot(), deep);
+        long end = SlotCopies.extent(state.startSlot(), recordedEnd, slots)
+                .requiring(state.acknowledgedEndSlot())
+                .requiredEndSlot();
+        List<Long> unlisted = LongStream.range(state.startSlot(), end)
+                .filter(slot -> !slots.containsKey(slot))
+                .boxed()
+                .toList();
+        slots.putAll(wal.readAll(reads, unlisted, wal.counting(), deep));
+
+        Optional<StoragePages.Wal> now = refreshed(state).filter(other -> !isFreed(other));
+        if (now.isPresent()) {
+            long start = Math.min(end, now.get().startSlot());
+            Collection<SlotCopies> needed = slots.subMap(start, end).values();
+            wal.reportStores(
+                    findings,
+                    recordedEnd.isPresent(),
+                    "the " + wal + " cannot be verified or taken over: " + wal.describeProblems());
+            needed.forEach(slot -> checkSlot(wal, slot));
+            checkRedundancy(wal, needed);
+            if (recordedEnd.isEmpty()) {
+                slots.tailMap(Math.max(end, now.get().startSlot())).values().stream()
+                        .filter(slot -> !slot.hasData())
+                        .forEach(slot -> slot.damages().forEach(findings::add));
+            }
+            if (end > 0) { // the owner writes the placement before its first slot
+                checkPlacement(nameOf(state));
+            }
         }
-        ObjectKeys.Slot slot = ObjectKeys.slot(finding.key()).orElseThrow();
-        Optional<StoragePages.Wal> now = node.wals().stream()
-                .filter(wal -> wal.brokerId() == slot.brokerId() && wal.brokerEpoch() == slot.brokerEpoch())
+        return slots.values().stream().filter(SlotCopies::hasData).count();
+    }
+
+    private Optional<StoragePages.Wal> refreshed(StoragePages.Wal state) {
+        return node.wals().stream()
+                .filter(other -> nameOf(other).equals(nameOf(state)))
                 .findFirst();
-        if (now.isPresent() && slot.number() >= now.get().startSlot()) {
-            findings.add(finding);
+    }
+
+    private boolean isStillNeeded(StoragePages.Wal state, long slot) {
+        return refreshed(state).filter(now -> slot >= now.startSlot()).isPresent();
+    }
+
+    private static PlacedWals.Name nameOf(StoragePages.Wal wal) {
+        return new PlacedWals.Name(wal.brokerId(), wal.brokerEpoch());
+    }
+
+    private static boolean isSealed(StoragePages.Wal wal) {
+        return wal.sealedEndSlot() != WalState.NOT_SEALED;
+    }
+
+    private static boolean isFreed(StoragePages.Wal wal) {
+        return isSealed(wal) && wal.startSlot() >= wal.sealedEndSlot();
+    }
+
+    private void checkSlot(PlacedWal wal, SlotCopies slot) {
+        String key = wal.key(slot.number());
+        if (slot.hasData()) {
+            slot.damages()
+                    .forEach(damage -> findings.warn(key + " has a valid and a damaged copy: " + damage.message()));
+        } else if (!slot.damages().isEmpty()) {
+            slot.damages().forEach(findings::add);
+        } else if (slot.isFenced() && !wal.isExpress()) {
+            findings.add(Kind.CONTRADICTION, key, "the slot is a fence, but the WAL continues after it");
+        } else {
+            findings.add(
+                    Kind.MISSING,
+                    key,
+                    wal.hasUnreachableStore()
+                            ? "the slot of the " + wal + " is in none of the stores that respond"
+                            : "the slot of the " + wal + " is in none of its stores");
         }
     }
 
-    long walCount() {
-        return wals;
+    private void checkRedundancy(PlacedWal wal, Collection<SlotCopies> needed) {
+        List<SlotCopies> single = needed.stream().filter(SlotCopies::isSingle).toList();
+        if (wal.isExpress() && !single.isEmpty()) {
+            findings.warn(wal + ": " + single.size()
+                    + " slots have only one readable copy until their records are uploaded; the first is "
+                    + wal.key(single.get(0).number()));
+        }
     }
 
-    long slotCount() {
-        return slots;
+    private void checkPlacement(PlacedWals.Name name) {
+        try {
+            if (placed.placement(name).isEmpty()) {
+                findings.add(
+                        Kind.MISSING,
+                        name.placementKey(),
+                        "the list of the WAL's stores does not exist, so a rebuild would not recover this WAL");
+            }
+        } catch (FreshetException e) {
+            findings.addCorrupt(name.placementKey(), e);
+        }
     }
 }

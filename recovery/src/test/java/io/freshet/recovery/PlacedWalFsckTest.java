@@ -107,7 +107,7 @@ class PlacedWalFsckTest {
                     wal.main,
                     new WalStoreOptions(Map.of(wal.uri("c"), uri), false),
                     store -> store.equals(uri) ? Duration.ofSeconds(2) : PlacedWals.TIMEOUT)) {
-                assertThat(new PlacedWalFsck(wal, placed, wal.reads, false, findings)
+                assertThat(new WalFsck(wal, wal, placed, wal.reads, false, findings)
                                 .check(wal.wals().get(0)))
                         .isEqualTo(8);
             }

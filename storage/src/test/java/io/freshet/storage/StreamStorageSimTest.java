@@ -25,12 +25,15 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random appends, changes of lane, reads, uploads, trims, re-openings and crashes on a few streams, with late, failing and lost answers of the
  * store and the quorum, held against a model. One seed is one run; a failure names its seed.
  */
+@Tag("slow")
+@Tag("storage")
 class StreamStorageSimTest {
     private static final int SEEDS = Integer.getInteger("freshet.storage.seeds", 150);
     private static final int STEPS = 300;

@@ -45,6 +45,7 @@ import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.io.CloseableIterable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Publishing into catalogs that restrict tags, history, names, locations and the size of metadata. */
+@Tag("slow")
+@Tag("tables")
 class CatalogDialectsTest {
     private static final TableIdentifier ORDERS = TableIdentifier.of("topics", "orders");
     private static final TableIdentifier LETTERS = TableIdentifier.of("topics", "orders__dlq");

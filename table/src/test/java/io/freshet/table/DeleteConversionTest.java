@@ -14,6 +14,7 @@ import org.apache.iceberg.RewriteFiles;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.exceptions.ValidationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeleteConversionTest extends PositionUpkeepFixture {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
+    @Tag("slow")
+    @Tag("tables")
     void aTableIsConvertedInOneCommitAndBack(int formatVersion) {
         create(formatVersion, true, DeleteMode.keys);
         for (int i = 0; i < 3; i++) {
@@ -59,6 +62,8 @@ class DeleteConversionTest extends PositionUpkeepFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
+    @Tag("slow")
+    @Tag("tables")
     void aConversionFinishesUnderSteadyUpdates(int formatVersion) {
         create(formatVersion, false, DeleteMode.keys);
         update(KEYS);

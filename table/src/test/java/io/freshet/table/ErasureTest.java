@@ -28,11 +28,14 @@ import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.util.SnapshotUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another engine deletes rows and expires snapshots. */
+@Tag("slow")
+@Tag("tables")
 class ErasureTest extends RewriteFixture {
     /** Each row gets its own file. Returns the snapshot of the first. */
     private long publishThree(String mode) {

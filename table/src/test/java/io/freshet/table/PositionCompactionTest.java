@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compaction of tables that delete rows by position, while their publishers go on. {@code -Dfreshet.upkeep.seeds} runs more seeds. */
+@Tag("slow")
+@Tag("tables")
 class PositionCompactionTest extends PositionUpkeepFixture {
     @ParameterizedTest
     @CsvSource({"2, false", "2, true", "3, true"})

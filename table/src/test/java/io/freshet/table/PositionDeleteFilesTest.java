@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.util.ContentFileUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How position delete files and deletion vectors are merged, read, expired and upgraded. */
 class PositionDeleteFilesTest extends PositionUpkeepFixture {
     @Test
+    @Tag("slow")
+    @Tag("tables")
     void thePublisherMergesItsDeleteFiles() {
         create(2, false, DeleteMode.positions);
         put(0, KEYS);
@@ -56,6 +59,8 @@ class PositionDeleteFilesTest extends PositionUpkeepFixture {
     /** Iceberg's own expiration would delete a Puffin file of two vectors when the first one is obsolete. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    @Tag("tables")
     void expirationAndOrphanRemovalKeepLiveVectors(boolean isForeign) throws IOException {
         create(3, false, DeleteMode.positions);
         table().updateProperties()

@@ -29,6 +29,7 @@ import org.apache.iceberg.data.IcebergGenerics;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.io.CloseableIterable;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,6 +38,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Random messages of several types, written by protobuf-java, come back equal from the Parquet files. The expected values come from the
  * messages before they are serialized. {@code -Dfreshet.protobuf.seeds=N} runs more schemas.
  */
+@Tag("slow")
+@Tag("tables")
 class ProtobufPropertyTest {
     private static final int RECORDS = 40;
 

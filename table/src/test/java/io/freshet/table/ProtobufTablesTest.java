@@ -21,10 +21,13 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How Protobuf messages become rows. */
+@Tag("slow")
+@Tag("tables")
 class ProtobufTablesTest {
     private static final String PROTO3 = "syntax = \"proto3\"; ";
     private static final String CART = PROTO3 + "message Cart { string id = 1; }";

@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.Table;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,8 @@ class PublisherTest {
     /** Dies at any of its file operations: before, within and after a commit. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
+    @Tag("slow")
+    @Tag("tables")
     void aPublisherThatIsKilledAtAnyMomentLeavesEachRecordOnce(long seed) throws IOException {
         Random random = new Random(seed);
         int kills = 0;
@@ -165,6 +168,8 @@ class PublisherTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("tables")
     void aLongHistoryIsExpiredAndTheTableStaysWhole() throws IOException {
         for (int i = 0; i < 400; i++) {
             topic.add(0, "k", "v" + i);

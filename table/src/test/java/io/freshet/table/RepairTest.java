@@ -33,10 +33,13 @@ import org.apache.iceberg.DataFile;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators do with offsets that are published already. */
+@Tag("slow")
+@Tag("tables")
 class RepairTest {
     private static final LogPoint EARLIEST = LogPoint.parse("earliest");
     private static final LogPoint LATEST = LogPoint.parse("latest");

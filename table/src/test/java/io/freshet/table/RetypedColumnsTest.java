@@ -15,12 +15,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.iceberg.expressions.Expressions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A table follows a column whose type changes in the schema, at the latest after a rewrite without any declaration. */
+@Tag("slow")
+@Tag("tables")
 class RetypedColumnsTest {
     private static final String DECIMAL = "'bytes','name':'org.apache.kafka.connect.data.Decimal','parameters':";
     private static final Map<String, String> TYPES = Map.of(

@@ -17,9 +17,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.IcebergGenerics;
 import org.apache.iceberg.expressions.Expressions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The columns, rows and files of a table after a rewrite. */
+@Tag("slow")
+@Tag("tables")
 class RewriteTest extends RewriteFixture {
     @Test
     void wrongColumnsAreReportedAndReplacedAndDeletedRecordsKeepTheirRows() throws IOException {

@@ -24,6 +24,7 @@ import org.apache.iceberg.Table;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,8 @@ class RowIdentityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"'id':1,'shop':2,'day':3", "'id':1", "'number':1,'shop':2"})
+    @Tag("slow")
+    @Tag("tables")
     void aChangedKeyStopsTheTableUntilItStartsOver(String key) throws IOException {
         write("a", "'id':1,'shop':2", "old");
         send(0, null, "{}");

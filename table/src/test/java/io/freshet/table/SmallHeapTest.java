@@ -14,10 +14,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Publishes to many partitions and tables in a process whose heap holds only a few dozen Parquet writers. */
+@Tag("slow")
+@Tag("tables")
 class SmallHeapTest {
     private static final int BUCKETS = 128;
     private static final int SLOTS = 6;

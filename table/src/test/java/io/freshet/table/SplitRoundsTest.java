@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -253,6 +254,8 @@ class SplitRoundsTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("tables")
     void writersThatAlwaysFailDelayTheTableForABoundedTime() throws IOException {
         beginWithTwoRows();
         writers.faultPercent = 100;

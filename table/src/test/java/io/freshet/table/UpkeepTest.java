@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.iceberg.Table;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,8 @@ class UpkeepTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"append", "upsert"})
+    @Tag("slow")
+    @Tag("tables")
     void manyFilesBecomeFewAndPublishingGoesOn(String mode) throws IOException {
         PublishedTopic orders = new PublishedTopic("string", "json");
         orders.settings.put("table.mode", mode);

@@ -25,6 +25,7 @@ import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -37,6 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What {@link UpsertModelTest} does not reach: missing rows, concurrent commits, and damage that verification must find. */
 @ParameterizedClass
 @EnumSource(DeleteMode.class)
+@Tag("slow")
+@Tag("tables")
 class UpsertChangesTest {
     private static final String UNCHANGED = "'body':'__debezium_unavailable_value'";
     private static final Map<String, String> NEW_KEY = Map.of("__debezium.newkey", "{\"id\":2}");

@@ -27,6 +27,7 @@ import org.apache.iceberg.data.IcebergGenerics;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.io.CloseableIterable;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,6 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Random changes of a database table, as Debezium reports them, must leave the rows of a plain map. Commit boundaries, the lag of each
  * partition, compactions, rollbacks, killed publishers and the type of the key are random too. {@code -Dfreshet.upsert.seeds} runs more seeds.
  */
+@Tag("slow")
+@Tag("tables")
 class UpsertModelTest {
     private static final int KEYS = 8;
     private static final String PLACEHOLDER = "__debezium_unavailable_value";

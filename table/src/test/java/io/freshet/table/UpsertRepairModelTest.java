@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * are killed, and race with the publisher. The seed selects the kind of deletes, the format version, the envelope and the partitions.
  * {@code -Dfreshet.upsert.seeds} runs more seeds.
  */
+@Tag("slow")
+@Tag("tables")
 class UpsertRepairModelTest {
     private static final int KEYS = 10;
 

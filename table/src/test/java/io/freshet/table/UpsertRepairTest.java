@@ -33,11 +33,14 @@ import org.apache.iceberg.types.Types;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backfills and replays of upsert tables whose topics cannot show all that happened to a key. */
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
+@Tag("tables")
 class UpsertRepairTest {
     private static final String UNCHANGED = "__debezium_unavailable_value";
 

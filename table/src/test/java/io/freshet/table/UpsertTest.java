@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.expressions.Expressions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -159,6 +160,8 @@ class UpsertTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("tables")
     void aPublisherThatIsKilledLeavesTheNewestRows() throws IOException {
         PublishedTopic orders = topic("string", "string");
         orders.settings.put("table.lag.ms", "0");

@@ -25,12 +25,15 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.apache.iceberg.ContentFileParser;
 import org.apache.iceberg.Table;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs {@link WritersSimulation}. {@code -Dfreshet.writers.seeds} runs more seeds, and {@code -Dfreshet.writers.seed} replays one. */
+@Tag("slow")
+@Tag("tables")
 class WritersSimulationTest {
     private static final int SEEDS_PER_BUG = 12;
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Interleaved transactions of several producers, while their records go from the tail to small objects and from there to larger
  * ones: readers of committed records see exactly those, from every offset.
  */
+@Slow.Storage
 class AbortedRecordsIT {
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
     private static final int PRODUCERS = 3;

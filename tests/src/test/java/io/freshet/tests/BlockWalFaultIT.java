@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Timeout(120)
 @RunsAlone
+@Slow.Storage
 class BlockWalFaultIT {
     private static final int PARTITIONS = 3;
 

@@ -35,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tables, schema policies and the console with the built-in registry. */
 @Timeout(120)
+@Slow.Registry
+@Slow.Tables
 class BuiltInSchemasIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -40,7 +40,7 @@ class CheckerST {
     @TempDir
     Path folder;
 
-    /** Without those that need a network or clocks of their own, the one that takes a minute, and those of {@link ZoneCheckerST}. */
+    /** Without those that need a network or clocks of their own, the one that takes a minute, and those of {@code ZoneCheckerST}. */
     private static Set<Disruption.Kind> kinds() {
         Set<Disruption.Kind> kinds = EnumSet.complementOf(EnumSet.of(
                 Disruption.Kind.PARTITION,

@@ -51,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Topics that a server makes tables of, and its catalog as other programs see it. */
+@Slow.Tables
 class ClusterTablesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Map<String, String> AS_TEXT =

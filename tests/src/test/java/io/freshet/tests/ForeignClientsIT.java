@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients in other languages, run as their users run them: tests/clients holds the scripts. A client that is not installed
  * is reported as skipped with the package to install; CI installs all of them and refuses skips.
  */
+@Slow.Tools
 class ForeignClientsIT {
     @TempDir
     static Path folder;

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients in other languages get in by each mechanism, and say why when they do not. Kerberos is in {@link KerberosIT}. */
+@Slow.Security
 class ForeignLoginsIT {
     private static final String THIS_HOST = "dns:localhost,ip:127.0.0.1";
     private static final List<String> LISTENERS =

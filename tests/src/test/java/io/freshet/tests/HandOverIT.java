@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions move between whole brokers while clients use them. */
 @Timeout(240)
+@Slow.Cluster
 class HandOverIT {
     /** Only the test moves partitions. */
     private static final Map<String, String> NO_BALANCING = Map.of("balance.enabled", "false");

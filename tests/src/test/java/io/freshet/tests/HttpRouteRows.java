@@ -18,7 +18,7 @@ final class HttpRouteRows {
     private static final String RENAME = """
             {"source": {"namespace": ["absent"], "name": "a"}, "destination": {"namespace": ["absent"], "name": "b"}}""";
 
-    static final List<Row> ALL = List.of(
+    private static final List<Row> ROWS = List.of(
             get("/", OPEN),
             get("/ui/*", OPEN).at("/ui/app.js"),
             get("/livez", OPEN),
@@ -82,6 +82,10 @@ final class HttpRouteRows {
                     "/iceberg/v1/namespaces/absent/views",
                     "",
                     authenticated(406)));
+
+    static final List<Row> ALL = ROWS.stream()
+            .filter(row -> SourceTree.hasFeature("link") || !row.template().equals("/api/links"))
+            .toList();
 
     /** @param statuses in the order of {@link #CALLERS} */
     record Row(List<String> methods, String template, String path, String body, List<Integer> statuses) {

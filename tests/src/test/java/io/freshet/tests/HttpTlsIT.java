@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The HTTP listener with TLS, as commands and other clients find it. Behind it is one page, which says who asks. */
+@Slow.Security
 class HttpTlsIT {
     private static final String PREFIX = "listener.name.http.";
     private static final String HERE = "dns:localhost,ip:127.0.0.1";

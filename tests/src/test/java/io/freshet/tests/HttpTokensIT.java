@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Bearer tokens at the HTTP listener: those of an identity provider, and those that the broker issues to Kafka users. */
 @Timeout(180)
+@Slow.Security
 class HttpTokensIT {
     private static final String TOKENS = "/iceberg/v1/oauth/tokens";
     private static final String EXCHANGE = "grant_type=urn:ietf:params:oauth:grant-type:token-exchange&subject_token=";

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that log in by Kerberos, and get the rights of the name that the rules make of their principal. */
 @Tag("kerberos")
+@Slow.Security
 class KerberosIT {
     private static final String MODULE = "com.sun.security.auth.module.Krb5LoginModule required";
     private static final String CONFIGURATION = "java.security.krb5.conf";

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * not taken for a lie. Seed: {@code -Dfreshet.seed}.
  */
 @Timeout(300)
+@Slow.Cluster
 class LyingBrokerIT {
     private static final Map<Lie, Set<Anomaly>> SIGNS = new EnumMap<>(Map.of(
             Lie.DROP_PRODUCE, Set.of(Anomaly.LOST_WRITE, Anomaly.UNSEEN),

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More tables than one writer slot can serve, so that idle ones skip their rounds. */
+@Slow.Tables
 class ManyTablesIT {
     private static final List<String> TOPICS =
             IntStream.range(0, 24).mapToObj(i -> "t" + i).toList();

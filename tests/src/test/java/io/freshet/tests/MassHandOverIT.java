@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A broker with many partitions is drained within a time bound. */
 @Timeout(240)
 @RunsAlone
+@Slow.Cluster
 class MassHandOverIT {
     @TempDir
     Path temp;

@@ -44,7 +44,7 @@ class MetricsIT {
     private static final Path CONFIG = Path.of("..", "config");
     private static final Pattern METRIC = Pattern.compile("\\b(?:freshet|kafka|process|jvm)_\\w+");
 
-    /** This server has no tables. {@link ClusterTablesIT} checks these metrics. */
+    /** This server has no tables. {@code ClusterTablesIT} checks these metrics. */
     private static final List<String> PER_TABLE = List.of(
             "freshet_table_paused",
             "freshet_table_stalled",
@@ -248,6 +248,12 @@ class MetricsIT {
         }
     }
 
+    private static List<String> ofThisBuild(List<String> queries) {
+        return queries.stream()
+                .filter(query -> SourceTree.hasFeature("zones") || !query.contains("freshet_zone_"))
+                .toList();
+    }
+
     private static List<String> boardQueries() throws IOException {
         List<String> queries = new ArrayList<>();
         try (Stream<Path> boards = Files.list(CONFIG.resolve("grafana"))) {
@@ -260,7 +266,7 @@ class MetricsIT {
             }
         }
         assertThat(queries).hasSizeGreaterThan(40).noneMatch(query -> query.contains("$"));
-        return queries;
+        return ofThisBuild(queries);
     }
 
     private static List<String> alertQueries() throws IOException {
@@ -270,6 +276,6 @@ class MetricsIT {
                 .map(line -> line.substring("expr: ".length()))
                 .toList();
         assertThat(queries).hasSizeGreaterThan(5);
-        return queries;
+        return ofThisBuild(queries);
     }
 }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose tables are in the catalog of another one, which comes later than the cluster. */
 @Timeout(240)
+@Slow.Tables
 class OuterCatalogIT {
     private static final int RECORDS = 20;
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * server, so the copy's WAL contains records that have not been uploaded.
  */
 @Timeout(120)
+@Slow.Storage
 class OwnBlockWalIT {
     private static final TopicPartition HELLO = new TopicPartition("hello", 0);
     private static final Pattern WORD = Pattern.compile("wal\\.block\\.abandon=(\\S+) ");

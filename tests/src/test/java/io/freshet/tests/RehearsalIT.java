@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A rehearsal on a server of one broker, and what is left of it. */
+@Slow.Tables
 class RehearsalIT {
     @TempDir
     Path folder;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** The sample of release 0.2.0, whose tables have equality deletes and the earlier column types. */
+@Slow.Storage
 class ReleasedLevel3IT extends ReleasedDataContract {
     ReleasedLevel3IT() {
         super("e6ab8356", "wCX4usBrQ8aSUEBFb97prg");

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows {@code docs/operations/security-rolling.md}, with the settings of that page, on three voters and a broker while transactions are committed. */
+@Slow.Security
 class RollingSecurityIT {
     private static final Pattern ADDRESS = Pattern.compile("(//)?([abc]):(909\\d)");
 

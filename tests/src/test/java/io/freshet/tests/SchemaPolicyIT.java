@@ -37,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Topics that take only records whose schemas a registry has for them. */
 @Timeout(120)
+@Slow.Registry
+@Slow.Tables
 class SchemaPolicyIT {
     private static final int ORDERS = 1;
     private static final int OTHERS = 2;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients in other languages, over TLS. librdkafka logs in by PLAIN: before 2.6.1 its SCRAM repeats a part of the nonce, which the
  * SASL server of Kafka 4 refuses.
  */
+@Slow.Security
 class SecuredForeignClientsIT {
     private static final String USER = "dora";
 

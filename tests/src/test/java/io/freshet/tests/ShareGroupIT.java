@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's share consumers against a whole server. */
 @Timeout(180)
+@Slow.Tools
 class ShareGroupIT {
     private static final String TOPIC = "jobs";
     private static final String GROUP = "workers";

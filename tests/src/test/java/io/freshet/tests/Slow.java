@@ -16,7 +16,7 @@ public final class Slow {
 
     private Slow() {}
 
-    /** Failover, quorum, reassignment and fault injection in clusters of several processes. */
+    /** Failover, quorum, reassignment and fault injection. */
     @Tag(TAG)
     @Tag("cluster")
     @Retention(RetentionPolicy.RUNTIME)
@@ -58,21 +58,21 @@ public final class Slow {
     @Target({ElementType.TYPE, ElementType.METHOD})
     public @interface Registry {}
 
-    /** Authentication, authorization and the audit log. */
+    /** Authentication, authorization, malformed requests and the audit log. */
     @Tag(TAG)
     @Tag("security")
     @Retention(RetentionPolicy.RUNTIME)
     @Target({ElementType.TYPE, ElementType.METHOD})
     public @interface Security {}
 
-    /** Scripts, command line tools, the console and applications that use the packaged server. */
+    /** Scripts, command line tools, the console, clients and applications. */
     @Tag(TAG)
     @Tag("tools")
     @Retention(RetentionPolicy.RUNTIME)
     @Target({ElementType.TYPE, ElementType.METHOD})
     public @interface Tools {}
 
-    /** Simulations with random seeds. */
+    /** Simulations with random seeds, many seeds or planted bugs. */
     @Tag(TAG)
     @Tag("simulation")
     @Retention(RetentionPolicy.RUNTIME)

@@ -57,6 +57,7 @@ import picocli.CommandLine;
 
 /** {@code freshet storage fsck} and {@code dump}, against damaged WAL slots, lost objects and objects that overlap. */
 @Timeout(120)
+@Slow.Storage
 class StorageFsckIT {
     private static final String TOPIC = "log";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);

@@ -38,6 +38,7 @@ import picocli.CommandLine;
 
 /** Whole servers on stores that are not theirs, or not what they left there. */
 @Timeout(120)
+@Slow.Storage
 class StoreAdmissionIT {
     private static final long MIB = 1 << 20;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(170)
 @RunsAlone
+@Slow.Storage
 class StoreFaultIT {
     private static final String BUCKET = "faults";
     private static final int PARTITIONS = 3;

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker sends lineage events to an HTTPS receiver and to a topic, and OpenLineage's library reads them. */
+@Slow.Tables
 class TableLineageIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String SECRET = "s3cret-value";

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three brokers write one table. Broker 1 commits it from its writer process; the others write in their own JVM. */
 @Timeout(400)
+@Slow.Tables
 class TableWritersIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(150);
     private static final int PARTITIONS = 3;

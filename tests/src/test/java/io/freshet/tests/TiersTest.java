@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,14 +58,30 @@ class TiersTest {
     /** A misspelled subject would select nothing, and the build would pass. */
     @Test
     void theRequestedSubjectsExist() {
-        Stream<String> tags = Stream.of(Slow.class.getClasses())
+        assertThat(System.getProperty("subject", KAFKA).split(","))
+                .as("-Dsubject")
+                .isSubsetOf(Stream.concat(subjects(), Stream.of(KAFKA)).toList());
+    }
+
+    /** Other modules cannot use {@link Slow}, so they spell out its tags. */
+    @Test
+    void everySlowTagIsFollowedByASubject() throws IOException {
+        Pattern withoutSubject = Pattern.compile("@Tag\\(\"slow\"\\)(?!\\s+@Tag\\(\"("
+                + String.join("|", subjects().toList()) + ")\"\\))");
+        for (Path root : SourceTree.roots("test")) {
+            for (Path file : sources(root, "")) {
+                assertThat(withoutSubject.matcher(Files.readString(file)).find())
+                        .as("%s has a slow test without a subject", file)
+                        .isFalse();
+            }
+        }
+    }
+
+    private static Stream<String> subjects() {
+        return Stream.of(Slow.class.getClasses())
                 .flatMap(subject -> Stream.of(subject.getAnnotationsByType(Tag.class)))
                 .map(Tag::value)
                 .filter(tag -> !tag.equals(Slow.TAG));
-
-        assertThat(System.getProperty("subject", KAFKA).split(","))
-                .as("-Dsubject")
-                .isSubsetOf(Stream.concat(tags, Stream.of(KAFKA)).toList());
     }
 
     private static boolean hasSubject(AnnotatedElement element) {
@@ -75,14 +92,22 @@ class TiersTest {
 
     private static List<Class<?>> classes(String suffix) throws IOException, ClassNotFoundException {
         List<Class<?>> classes = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(SOURCES)) {
-            for (Path file : files.filter(path -> path.toString().endsWith(suffix + ".java"))
-                    .toList()) {
+        List<Path> roots = new ArrayList<>(SourceTree.roots("system"));
+        roots.add(SOURCES);
+        for (Path root : roots) {
+            for (Path file : sources(root, suffix)) {
                 String name =
-                        SOURCES.relativize(file).toString().replace(".java", "").replace(File.separatorChar, '.');
+                        root.relativize(file).toString().replace(".java", "").replace(File.separatorChar, '.');
                 classes.add(Class.forName(name, false, TiersTest.class.getClassLoader()));
             }
         }
         return classes;
+    }
+
+    private static List<Path> sources(Path root, String suffix) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.filter(path -> path.toString().endsWith(suffix + ".java"))
+                    .toList();
+        }
     }
 }

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who the front end takes a client for, and what becomes of one that does not finish its handshake. */
+@Slow.Security
 class TlsIdentityIT {
     private final LinkedBlockingQueue<String> principals = new LinkedBlockingQueue<>();
     private NodeSecurity node;

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several TLS listeners of one server, each with keys of its own, and Kafka's client before them. */
+@Slow.Security
 class TlsListenersIT {
     private static final List<String> NAMES =
             List.of("PLAINTEXT", "PKCS", "JKS", "PEM", "MUTUAL", "EXPIRED", "ELSEWHERE", "RENEWED");

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Java consumers read through zone readers. Brokers 1, 2 and 3 are in zones a, b and c. */
+@Slow.Zones
 class ZoneReadersIT {
     private static final TopicPartition S3 = new TopicPartition("s3", 0);
     private static final TopicPartition BLOCK = new TopicPartition("block", 0);

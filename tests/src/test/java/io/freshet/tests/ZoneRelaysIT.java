@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Java producers in three zones write keyed records to partitions in all of them. */
+@Slow.Zones
 class ZoneRelaysIT {
     private static final String TOPIC = "orders";
     private static final int KEYS = 12;

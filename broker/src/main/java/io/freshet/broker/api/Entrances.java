@@ -14,6 +14,7 @@ import static org.apache.kafka.common.acl.AclOperation.TWO_PHASE_COMMIT;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.rpc.EnvelopeProtocol;
 import java.util.List;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -180,7 +181,9 @@ public final class Entrances {
                 (request, rights) -> Needs.requireCluster(
                         request,
                         rights,
-                        CommandEnvelopes.isCommand((EnvelopeRequest) request.body()) ? DESCRIBE : CLUSTER_ACTION);
+                        EnvelopeProtocol.OPERATOR_COMMAND.matches((EnvelopeRequest) request.body())
+                                ? DESCRIBE
+                                : CLUSTER_ACTION);
             case DESCRIBE_ACLS,
                     DESCRIBE_LOG_DIRS,
                     DESCRIBE_QUORUM,

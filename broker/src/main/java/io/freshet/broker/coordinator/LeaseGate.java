@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.coordinator;
 
+import io.freshet.broker.api.DelegatingRequest;
 import io.freshet.broker.api.Replies;
 import io.freshet.broker.partition.PartitionLogs;
 import io.freshet.common.runtime.Scheduler;
@@ -30,7 +31,16 @@ public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHa
     @Override
     public void handle(KafkaRequest request) {
         boolean isGated = coordinatorTopic(request) != null || (reportsLogEnd(request) && partitions.isLeaseExtended());
-        next.handle(isGated ? new GatedRequest(request, this) : request);
+        next.handle(isGated ? gated(request) : request);
+    }
+
+    private KafkaRequest gated(KafkaRequest request) {
+        return new DelegatingRequest(request) {
+            @Override
+            public void respond(AbstractResponse response) {
+                respondUnderLease(request, response);
+            }
+        };
     }
 
     private static boolean reportsLogEnd(KafkaRequest request) {
@@ -105,7 +115,7 @@ public record LeaseGate(PartitionLogs partitions, Scheduler scheduler, RequestHa
         isConfirmed.thenRun(waiting::cancel);
     }
 
-    void respond(KafkaRequest request, AbstractResponse response) {
+    private void respondUnderLease(KafkaRequest request, AbstractResponse response) {
         if (partitions.mayServe()) {
             request.respond(response);
             return;

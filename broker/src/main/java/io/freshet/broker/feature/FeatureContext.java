@@ -13,6 +13,7 @@ import io.freshet.broker.partition.Partitions;
 import io.freshet.broker.partition.RecordPolicies;
 import io.freshet.broker.peers.Peers;
 import io.freshet.broker.peers.QuestionRouter;
+import io.freshet.broker.produce.ProduceHandler.FeatureStage;
 import io.freshet.broker.produce.WriteRouter;
 import io.freshet.broker.quota.ClientQuotas;
 import io.freshet.broker.retention.RetentionGuards;
@@ -24,14 +25,17 @@ import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.log.PeerRequests;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.protocol.RequestHandler;
 import io.freshet.storage.StreamStorage;
 import io.freshet.wal.s3.WalStores;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
@@ -67,6 +71,7 @@ public record FeatureContext(
      * @param retentionGuards where a feature holds back retention of records that it still needs
      * @param recordPolicies where a feature validates produced records
      * @param controllers where one feature restricts how clients create, change and delete topics
+     * @param produceStages installs a stage of the produce path
      * @param writeRouter installs the broker's one router of produce requests
      * @param fetchRouter installs the broker's one router of fetch requests
      * @param shareStarts installs the broker's one lookup of the start offsets of share groups
@@ -82,6 +87,7 @@ public record FeatureContext(
             RetentionGuards retentionGuards,
             RecordPolicies recordPolicies,
             TopicControllers controllers,
+            BiConsumer<FeatureStage, UnaryOperator<RequestHandler>> produceStages,
             Consumer<WriteRouter> writeRouter,
             Consumer<FetchRouter> fetchRouter,
             Consumer<ShareStarts> shareStarts) {}

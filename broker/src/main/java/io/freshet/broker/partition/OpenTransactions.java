@@ -4,19 +4,17 @@ package io.freshet.broker.partition;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.locks.Lock;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 
 /** The open transactions of a partition, for their comparison with the coordinators. Safe for use by many threads. */
 public final class OpenTransactions {
     private final Partition log;
     private final ProducerStates producers;
-    private final Lock lock;
+    private final PartitionLock lock;
 
     /** @param lock the partition's lock, which guards {@code producers} */
-    OpenTransactions(Partition log, ProducerStates producers, Lock lock) {
+    OpenTransactions(Partition log, ProducerStates producers, PartitionLock lock) {
         this.log = log;
         this.producers = producers;
         this.lock = lock;
@@ -24,30 +22,30 @@ public final class OpenTransactions {
 
     /** Those that began before {@code offset}. */
     public List<OpenTransaction> before(long offset) {
-        return locked(() -> producers.firstUnstableOffset() >= offset
+        return lock.get(() -> producers.firstUnstableOffset() >= offset
                 ? List.of()
                 : matching(transaction -> transaction.firstOffset() < offset));
     }
 
     /** Those that were inherited from an earlier leader or passed to {@link #requireVerification}, and are not confirmed yet. */
     public List<OpenTransaction> unverified() {
-        return locked(() -> producers.holds().isEmpty()
+        return lock.get(() -> producers.holds().isEmpty()
                 ? List.of()
                 : matching(transaction -> producers.holds().isUnverified(transaction.producerId())));
     }
 
     public Optional<OpenTransaction> of(long producerId) {
-        return locked(() -> producers.withOpenTransaction(producerId).map(this::describe));
+        return lock.get(() -> producers.withOpenTransaction(producerId).map(this::describe));
     }
 
     /** Treats all open transactions as inherited. */
     public void requireVerification() {
-        run(producers::requireVerification);
+        lock.run(producers::requireVerification);
     }
 
     /** Lets the producer continue the transaction. */
     public void confirm(OpenTransaction transaction) {
-        run(() -> of(transaction.producerId())
+        lock.run(() -> of(transaction.producerId())
                 .filter(current -> current.firstOffset() == transaction.firstOffset())
                 .ifPresent(current -> producers.holds().verified(current.producerId())));
     }
@@ -59,7 +57,7 @@ public final class OpenTransactions {
      */
     public OptionalInt beginResolving(OpenTransaction transaction, boolean commits) {
         long producerId = transaction.producerId();
-        return locked(() -> {
+        return lock.get(() -> {
             ProducerStateEntry producer =
                     producers.withOpenTransaction(producerId).orElse(null);
             if (producer == null
@@ -75,7 +73,7 @@ public final class OpenTransactions {
     /** If the marker could not be written, the transaction is unverified again. */
     public void endResolving(OpenTransaction transaction) {
         long producerId = transaction.producerId();
-        run(() -> {
+        lock.run(() -> {
             producers.holds().endResolving(producerId);
             producers
                     .withOpenTransaction(producerId)
@@ -103,23 +101,5 @@ public final class OpenTransactions {
                 firstOffset,
                 log.epochAt(Math.max(firstOffset, log.logStartOffset())).orElse(log.leaderEpoch()),
                 producer.lastDataOffset());
-    }
-
-    private <T> T locked(Supplier<T> query) {
-        lock.lock();
-        try {
-            return query.get();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void run(Runnable change) {
-        lock.lock();
-        try {
-            change.run();
-        } finally {
-            lock.unlock();
-        }
     }
 }

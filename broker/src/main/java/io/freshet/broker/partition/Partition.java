@@ -14,40 +14,26 @@ import io.freshet.common.stream.StreamSegment;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.freshet.storage.StateBlock;
-import io.freshet.storage.StreamAppend;
 import io.freshet.storage.StreamLog;
 import io.freshet.storage.StreamLog.StreamRead;
-import io.freshet.storage.format.BatchHeader;
-import io.freshet.storage.tail.BatchSlices;
-import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
-import org.apache.kafka.common.errors.PolicyViolationException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.BatchMetadata;
 import org.apache.kafka.storage.internals.log.LastRecord;
 import org.apache.kafka.storage.internals.log.LogConfig;
-import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.jspecify.annotations.Nullable;
 
@@ -63,30 +49,21 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     private final BatchValidator validator;
     private final ProducerStates producers;
     private final LeaderEpochs epochs = new LeaderEpochs();
-    private final ReentrantLock lock = new ReentrantLock();
-    private final ArrayDeque<Pending> inFlight = new ArrayDeque<>();
-    private final Set<HighWatermarkListener> listeners = ConcurrentHashMap.newKeySet();
+    private final PartitionLock lock = new PartitionLock();
+    private final AppendsInFlight appends;
+    private final CopiedLog copy;
     private final LoadCounters load;
-    private final ForwardsInFlight forwards;
-    private final SourceEnd sourceEnd;
     private final AtomicLong rewriteCount = new AtomicLong();
     private final long openedNanos;
-    private volatile long firstUnstableOffset = Long.MAX_VALUE;
     private volatile long cleanedEndOffset;
-    /** All fillers are below it, so reads from there on need not look for any. It is 0 unless a link has copied a gap. */
-    private volatile long fillersEndOffset;
-
-    private volatile boolean failed;
     private volatile Intake intake = Intake.OPEN;
-    /** The producers' state counts appends that never became durable; guarded by the lock. */
-    private boolean hasLostAppends;
 
-    /** Whether appends are taken. */
+    /** Whether appends are accepted. */
     private enum Intake {
         OPEN,
-        /** None are, for a moment: who has one had better keep it. */
+        /** Not for a moment, so requests should wait. */
         PARKED,
-        /** None are: who has one had better answer its client. */
+        /** Not for an unknown time, so requests should be rejected. */
         REFUSING
     }
 
@@ -96,10 +73,10 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         this.context = context;
         this.validator = new BatchValidator(id.topicPartition(), context.clock(), context.rejections());
         this.openedNanos = context.clock().nanoTime();
-        this.forwards = new ForwardsInFlight(context.clock());
-        this.sourceEnd = new SourceEnd(context.clock());
         this.load = new LoadCounters(context.traffic().count(id));
         this.producers = new ProducerStates(id.topicPartition(), context.producers(), context.clock());
+        this.appends = new AppendsInFlight(this, stream, producers, lock);
+        this.copy = new CopiedLog(this, producers, appends, lock, context.clock());
     }
 
     /** Rebuilds producers and epochs from the stream's last checkpoint and the batches after it. Reads no object. */
@@ -116,21 +93,19 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
                 checkpoint.epochStarts().forEach(start -> epochs.assign(start.leaderEpoch(), start.startOffset()));
                 producers.load(checkpoint);
                 cleanedEndOffset = CleanablePartition.cleanedEndOffset(checkpoint);
-                fillersEndOffset = ProducerSnapshots.fillersEndOffset(checkpoint.producerState());
+                copy.load(checkpoint);
             });
             stream.replayTail(bytes -> {
                 MemoryRecords records = MemoryRecords.readableRecords(bytes);
                 for (MutableRecordBatch batch : records.batches()) {
                     epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
                 }
-                noteFillers(records.buffer());
-                forgetProducersBeforeGap(records);
+                copy.noteGaps(records);
                 producers.replay(records);
             });
             epochs.assign(stream.leaderEpoch(), stream.endOffset());
             epochs.trimTo(stream.startOffset());
-            producers.onHighWatermark(stream.durableEndOffset());
-            firstUnstableOffset = producers.firstUnstableOffset();
+            appends.updateFirstUnstableOffset();
             if (context.reconcilesTransactions()) {
                 producers.requireVerification();
             }
@@ -145,7 +120,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public boolean acceptsAppends() {
-        return !failed && intake == Intake.OPEN;
+        return !isFailed() && intake == Intake.OPEN;
     }
 
     @Override
@@ -155,12 +130,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     /** As {@link StreamLog#usesOnly}, and no append that selected another lane is still in progress. */
     boolean usesOnly(String lane) {
-        lock.lock();
-        try {
-            return stream.usesOnly(lane);
-        } finally {
-            lock.unlock();
-        }
+        return lock.get(() -> stream.usesOnly(lane));
     }
 
     @Override
@@ -187,7 +157,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     public long lastStableOffset() {
         // In this order: a transaction that begins between the two reads lies above the high watermark.
         long highWatermark = stream.durableEndOffset();
-        return Math.min(Math.max(firstUnstableOffset, stream.startOffset()), highWatermark);
+        return Math.min(Math.max(appends.firstUnstableOffset(), stream.startOffset()), highWatermark);
     }
 
     @Override
@@ -210,17 +180,13 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     }
 
     public boolean isFailed() {
-        return failed;
+        return appends.isFailed();
     }
 
     @Override
     public Appended append(MemoryRecords records, SharedBytes memory, AppendTerms terms) {
         checkServing();
-        BatchValidator.Accepted accepted = validator.validate(records, terms.origin(), config(), stream.leaderEpoch());
-        RecordPolicy policy = context.policies().apply(id.topic());
-        if (policy != null && terms.origin() == AppendOrigin.CLIENT) {
-            policy.require(accepted.records());
-        }
+        BatchValidator.Accepted accepted = validate(records, terms.origin());
         SharedBytes bytes =
                 accepted.rewritten() ? SharedBytes.unpooled(accepted.records().buffer()) : memory;
         Appended appended;
@@ -234,44 +200,32 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         return appended;
     }
 
-    /** The durable first append of {@code batch}, if it is one of its producer's last five batches. */
-    public Optional<BatchMetadata> durableDuplicate(RecordBatch batch) {
-        lock.lock();
-        try {
-            return producers.duplicate(batch).filter(known -> known.lastOffset() < stream.durableEndOffset());
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    public ForwardsInFlight forwards() {
-        return forwards;
-    }
-
-    /** False if the partition may have been handed over. Call it for a write that {@link #forwards} still counts. */
-    public boolean mayAcknowledgeForward() {
-        return !failed && (intake == Intake.OPEN || forwards.areAwaited());
+    public CopiedLog copy() {
+        return copy;
     }
 
     /** Applies the checks of a client's append that do not depend on the log. It may change {@code records} in place. */
     public void validate(MemoryRecords records) {
-        BatchValidator.Accepted accepted =
-                validator.validate(records, AppendOrigin.CLIENT, config(), stream.leaderEpoch());
+        validate(records, AppendOrigin.CLIENT);
+    }
+
+    private BatchValidator.Accepted validate(MemoryRecords records, AppendOrigin origin) {
+        BatchValidator.Accepted accepted = validator.validate(records, origin, config(), stream.leaderEpoch());
         RecordPolicy policy = context.policies().apply(id.topic());
-        if (policy != null) {
+        if (policy != null && origin == AppendOrigin.CLIENT) {
             policy.require(accepted.records());
         }
+        return accepted;
     }
 
     private Appended appendLocked(BatchValidator.Accepted accepted, SharedBytes bytes, AppendTerms terms) {
-        checkServing();
-        requireMode(WriteMode.OPEN);
+        requireAppendable(WriteMode.OPEN);
         MemoryRecords records = accepted.records();
         if (terms.origin() == AppendOrigin.CLIENT) {
             Optional<BatchMetadata> known =
                     producers.duplicate(records.batches().iterator().next());
             if (known.isPresent()) {
-                return duplicate(known.get(), accepted.logAppendTimeMs());
+                return appends.duplicate(known.get(), accepted.logAppendTimeMs());
             }
         }
         long baseOffset = stream.endOffset();
@@ -282,9 +236,9 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
             batch.setPartitionLeaderEpoch(stream.leaderEpoch());
         }
         ProducerStates.Change change = producers.prepare(records, terms);
-        Pending pending = new Pending(baseOffset, endOffset, accepted.maxTimestampMs(), bytes);
+        AppendsInFlight.Pending pending = appends.prepare(baseOffset, endOffset, accepted.maxTimestampMs(), bytes);
         try {
-            write(pending, change);
+            appends.write(pending, change);
         } catch (RuntimeException e) {
             throw KafkaErrors.recordExceptionOf(e);
         }
@@ -292,58 +246,10 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
                 baseOffset, endOffset, accepted.logAppendTimeMs(), stream.startOffset(), pending.durable, false);
     }
 
-    /**
-     * Appends batches of another cluster's log at the offsets that they carry. Only their leader epoch is changed, and nothing is
-     * validated. Throws if nothing was appended: NotLeaderOrFollowerException unless the mode is {@link WriteMode#COPIED}, or as
-     * {@link StreamLog#append} does.
-     *
-     * @param bytes v2 batches from the log end offset on, with {@link Fillers} in all gaps; only the last may be a transaction marker
-     * @return completes with the end offset when the batches are durable
-     */
-    public CompletableFuture<Long> appendCopied(SharedBytes bytes) {
-        ByteBuffer view = bytes.view();
-        MemoryRecords records = MemoryRecords.readableRecords(view);
-        records.batches().forEach(batch -> batch.setPartitionLeaderEpoch(stream.leaderEpoch()));
-        Pending pending = new Pending(
-                BatchHeader.baseOffset(view, view.position()),
-                BatchSlices.lastEndOffset(view, view.position(), view.limit()),
-                BatchSlices.maxTimestampMs(view),
-                bytes);
-        lock.lock();
-        try {
-            checkServing();
-            requireMode(WriteMode.COPIED);
-            noteFillers(view);
-            forgetProducersBeforeGap(records);
-            write(pending, producers.prepare(records, ProducerStates.REPLAYED));
-        } finally {
-            lock.unlock();
-        }
-        load.topic().appended(bytes.sizeBytes(), Fillers.recordCount(view));
-        return pending.durable;
-    }
-
-    private void noteFillers(ByteBuffer batches) {
-        if (Fillers.containsAny(batches)) {
-            fillersEndOffset =
-                    Math.max(fillersEndOffset, BatchSlices.lastEndOffset(batches, batches.position(), batches.limit()));
-        }
-    }
-
-    /** If a copied log starts with a gap, the markers of the transactions before it may have been in the gap. */
-    private void forgetProducersBeforeGap(MemoryRecords records) {
-        ByteBuffer view = records.buffer();
-        if (Fillers.isFiller(view, view.position()) && view.getLong(view.position()) == stream.startOffset()) {
-            producers.forgetAll();
-        }
-    }
-
-    private void requireMode(WriteMode required) {
-        if (writeMode() != required) {
-            throw new NotLeaderOrFollowerException(
-                    id.topicPartition()
-                            + " belongs to a cluster link that does not allow this append now; retry, or see freshet link status");
-        }
+    /** Call it under the lock, so that an append either is in flight already or sees a new mode. */
+    void requireAppendable(WriteMode required) {
+        checkServing();
+        context.rules().requireMode(id.topicPartition(), required);
     }
 
     public WriteMode writeMode() {
@@ -357,7 +263,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public @Nullable SourceEnd sourceEnd() {
-        return writeMode() == WriteMode.COPIED ? sourceEnd : null;
+        return copy.sourceEnd();
     }
 
     @Override
@@ -368,36 +274,6 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     @Override
     public long uncleanableFrom() {
         return context.rules().uncleanableFrom(id.topicPartition());
-    }
-
-    private void write(Pending pending, ProducerStates.Change change) {
-        inFlight.add(pending);
-        // Readers take no lock, and the records may be durable before the state below knows their transaction.
-        firstUnstableOffset = Math.min(firstUnstableOffset, pending.baseOffset());
-        try {
-            stream.append(pending);
-        } catch (RuntimeException e) {
-            inFlight.remove(pending);
-            firstUnstableOffset = producers.firstUnstableOffset();
-            throw e;
-        }
-        producers.apply(change, pending.endOffset());
-        firstUnstableOffset = producers.firstUnstableOffset();
-    }
-
-    private Appended duplicate(BatchMetadata known, long logAppendTimeMs) {
-        long endOffset = known.lastOffset() + 1;
-        CompletableFuture<Long> durable = CompletableFuture.completedFuture(endOffset);
-        if (endOffset > stream.durableEndOffset()) {
-            for (Pending pending : inFlight) {
-                if (pending.endOffset() >= endOffset) {
-                    durable = pending.durable;
-                    break;
-                }
-            }
-        }
-        long timeMs = logAppendTimeMs < 0 ? -1 : known.timestamp();
-        return new Appended(known.firstOffset(), endOffset, timeMs, stream.startOffset(), durable, true);
     }
 
     @Override
@@ -411,8 +287,8 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public CompletableFuture<StreamRead> read(long offset, int maxBytes, long maxOffset, boolean minOneBatch) {
-        if (failed) {
-            return CompletableFuture.failedFuture(unavailable());
+        if (isFailed()) {
+            return CompletableFuture.failedFuture(appends.unavailable());
         }
         if (offset < stream.startOffset() || offset > stream.endOffset()) {
             return CompletableFuture.failedFuture(
@@ -421,7 +297,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         }
         // A read that is not limited to the current end could meet a filler that is appended meanwhile.
         long endOffset = Math.min(maxOffset, stream.endOffset());
-        CompletableFuture<StreamRead> read = offset < fillersEndOffset
+        CompletableFuture<StreamRead> read = offset < copy.fillersEndOffset()
                 ? Fillers.readWithout(stream, offset, maxBytes, endOffset, minOneBatch)
                 : stream.read(offset, maxBytes, endOffset, minOneBatch);
         return read.isDone() && !read.isCompletedExceptionally()
@@ -443,8 +319,8 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
             long producerId, short producerEpoch, int sequence, boolean addsPartitions) {
         lock.lock();
         try {
-            if (failed) {
-                throw unavailable();
+            if (isFailed()) {
+                throw appends.unavailable();
             }
             return producers.beginVerification(producerId, producerEpoch, sequence, addsPartitions);
         } finally {
@@ -455,13 +331,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     /** {@inheritDoc} Without transactions it completes at once. */
     @Override
     public CompletableFuture<List<AbortedTransaction>> abortedTransactions(long fromOffset, long toOffset) {
-        List<AbortedTransaction> recent;
-        lock.lock();
-        try {
-            recent = producers.abortedFrom(stream.committedEndOffset());
-        } finally {
-            lock.unlock();
-        }
+        List<AbortedTransaction> recent = lock.get(() -> producers.abortedFrom(stream.committedEndOffset()));
         return stream.abortedTransactions(fromOffset, toOffset).thenApply(committed -> {
             Set<AbortedTransaction> all = new LinkedHashSet<>(committed);
             for (AbortedTransaction transaction : recent) {
@@ -486,7 +356,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     private SegmentCheckpoint checkpoint(boolean mayExtend, int maxInlineProducers) {
         lock.lock();
         try {
-            if (hasLostAppends) {
+            if (appends.hasLostAppends()) {
                 throw new FreshetException(
                         ErrorKind.UNAVAILABLE,
                         id
@@ -498,8 +368,8 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
                     stream.endOffset(),
                     epochs.toList(),
                     blocks.isEmpty()
-                            ? producers.snapshot(cleanedEndOffset, fillersEndOffset)
-                            : producers.summary(cleanedEndOffset, fillersEndOffset),
+                            ? producers.snapshot(cleanedEndOffset, copy.fillersEndOffset())
+                            : producers.summary(cleanedEndOffset, copy.fillersEndOffset()),
                     producers.abortedFrom(stream.committedEndOffset()),
                     blocks);
         } finally {
@@ -515,14 +385,13 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     @Override
     public CompletableFuture<Void> trim(long offset) {
         if (offset > Math.max(keptFrom(), stream.startOffset())) {
-            return CompletableFuture.failedFuture(new PolicyViolationException("A cluster link needs the records of "
-                    + id.topicPartition() + ". See freshet link status, and retry later."));
+            return CompletableFuture.failedFuture(context.rules().deletionRejected(id.topicPartition()));
         }
-        return trimCopied(offset);
+        return trimUnguarded(offset);
     }
 
-    /** As {@link #trim}, regardless of {@link #keptFrom}: the start of a copied log follows that of its source. */
-    public CompletableFuture<Void> trimCopied(long offset) {
+    /** As {@link #trim}, regardless of {@link #keptFrom}. */
+    CompletableFuture<Void> trimUnguarded(long offset) {
         if (offset > highWatermark()) {
             return CompletableFuture.failedFuture(new OffsetOutOfRangeException("Cannot delete records of "
                     + id.topicPartition() + " up to offset " + offset + ": the high watermark is " + highWatermark()));
@@ -576,28 +445,9 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public List<ProducerState> activeProducers() {
-        List<ProducerStateEntry> active;
-        lock.lock();
-        try {
-            active = producers.active();
-        } finally {
-            lock.unlock();
-        }
-        return active.stream().map(Partition::describe).toList();
-    }
-
-    private static ProducerState describe(ProducerStateEntry entry) {
-        BatchMetadata last = null;
-        for (BatchMetadata batch : entry.batchMetadata()) {
-            last = batch;
-        }
-        return new ProducerState()
-                .setProducerId(entry.producerId())
-                .setProducerEpoch(entry.producerEpoch())
-                .setLastSequence(last == null ? -1 : last.lastSeq())
-                .setLastTimestamp(entry.lastTimestamp())
-                .setCoordinatorEpoch(entry.coordinatorEpoch())
-                .setCurrentTxnStartOffset(entry.currentTxnFirstOffset().orElse(-1));
+        return lock.get(producers::active).stream()
+                .map(ProducerStates::describe)
+                .toList();
     }
 
     /** When this broker opened the partition, on the monotonic clock. */
@@ -606,22 +456,12 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
     }
 
     public boolean knowsProducer(long producerId) {
-        lock.lock();
-        try {
-            return producers.knows(producerId);
-        } finally {
-            lock.unlock();
-        }
+        return lock.get(() -> producers.knows(producerId));
     }
 
     /** Forgets producers that have been silent for longer than producer.id.expiration.ms. */
     public void expireProducers() {
-        lock.lock();
-        try {
-            producers.expire();
-        } finally {
-            lock.unlock();
-        }
+        lock.run(producers::expire);
     }
 
     public long streamId() {
@@ -640,12 +480,7 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public void cleaned(long endOffset) {
-        lock.lock();
-        try {
-            cleanedEndOffset = Math.max(cleanedEndOffset, endOffset);
-        } finally {
-            lock.unlock();
-        }
+        lock.run(() -> cleanedEndOffset = Math.max(cleanedEndOffset, endOffset));
     }
 
     @Override
@@ -662,26 +497,18 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     @Override
     public Map<Long, LastRecord> lastRecordsOfProducers() {
-        lock.lock();
-        try {
-            return producers.lastRecords();
-        } finally {
-            lock.unlock();
-        }
+        return lock.get(producers::lastRecords);
     }
 
-    /**
-     * Takes no more appends, so that the partition can be handed over; those that it has taken go on. When this returns,
-     * {@link #logEndOffset} stands still until {@link #unpark}. False if it has failed, or is parked already.
-     */
+    /** {@inheritDoc} When this returns, {@link #logEndOffset} does not change until {@link #unpark}. */
     @Override
     public boolean park() {
         lock.lock();
         try {
-            if (failed || intake != Intake.OPEN) {
+            if (isFailed() || intake != Intake.OPEN) {
                 return false;
             }
-            forwards.parked();
+            copy.forwards().parked();
             intake = Intake.PARKED;
             return true;
         } finally {
@@ -689,7 +516,6 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         }
     }
 
-    /** Of a parked partition: appends are better refused than kept, as it is not known when they will be taken. */
     @Override
     public void refuseParked() {
         lock.lock();
@@ -702,41 +528,23 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
         }
     }
 
-    /** Takes appends again: the partition certainly was not handed over. */
     @Override
     public void unpark() {
-        lock.lock();
-        try {
-            intake = Intake.OPEN;
-        } finally {
-            lock.unlock();
-        }
+        lock.run(() -> intake = Intake.OPEN);
     }
 
     /** Whether appends had better be kept until the partition takes them again, or is gone. */
     public boolean isParked() {
-        return intake == Intake.PARKED && !failed;
+        return intake == Intake.PARKED && !isFailed();
     }
 
-    /** Whether all that was appended is acknowledged, and committed in the quorum. */
     @Override
     public boolean isSettled() {
         lock.lock();
         try {
-            return !failed
-                    && inFlight.isEmpty()
-                    && (intake == Intake.OPEN || !forwards.areAwaited())
+            return appends.isIdle()
+                    && (intake == Intake.OPEN || !copy.forwards().areAwaited())
                     && stream.committedEndOffset() >= stream.endOffset();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** The end offset if no append is in flight, otherwise empty. An append that passed its checks before this call counts. */
-    public OptionalLong idleEndOffset() {
-        lock.lock();
-        try {
-            return failed || !inFlight.isEmpty() ? OptionalLong.empty() : OptionalLong.of(stream.endOffset());
         } finally {
             lock.unlock();
         }
@@ -744,106 +552,27 @@ public final class Partition implements CleanablePartition, MovablePartition, Se
 
     /** Ends this ownership: appends in flight fail as not leader, later ones are refused. */
     public void close(boolean deleted) {
-        fail(unavailable());
+        appends.fail(appends.unavailable());
         stream.close(deleted);
     }
 
     @Override
     public void addHighWatermarkListener(HighWatermarkListener listener) {
-        listeners.add(listener);
+        appends.listeners().add(listener);
     }
 
     @Override
     public void removeHighWatermarkListener(HighWatermarkListener listener) {
-        listeners.remove(listener);
+        appends.listeners().remove(listener);
     }
 
     private void checkServing() {
-        if (failed) {
-            throw unavailable();
+        if (isFailed()) {
+            throw appends.unavailable();
         }
         if (intake != Intake.OPEN) {
             throw new NotLeaderOrFollowerException(
                     id.topicPartition() + " is being handed over to another broker; refresh the metadata and retry");
-        }
-    }
-
-    private NotLeaderOrFollowerException unavailable() {
-        return new NotLeaderOrFollowerException(id.topicPartition()
-                + " is no longer served by this broker in leader epoch " + leaderEpoch() + "; retry");
-    }
-
-    private void completed(Pending pending, @Nullable FreshetException failure) {
-        if (failure != null) {
-            loseAppends(failure.kind() == ErrorKind.FENCED ? unavailable() : unknownEnd(failure));
-            return;
-        }
-        lock.lock();
-        try {
-            inFlight.remove(pending);
-            if (firstUnstableOffset != Long.MAX_VALUE) {
-                producers.onHighWatermark(stream.durableEndOffset());
-                firstUnstableOffset = producers.firstUnstableOffset();
-            }
-        } finally {
-            lock.unlock();
-        }
-        pending.durable.complete(pending.endOffset());
-        long highWatermark = stream.durableEndOffset();
-        for (HighWatermarkListener listener : listeners) {
-            listener.onHighWatermark(this, highWatermark);
-        }
-    }
-
-    /** The WAL may have written the records or not, so no client may be told that they were refused. */
-    private TimeoutException unknownEnd(FreshetException failure) {
-        return new TimeoutException(
-                "An append to " + id.topicPartition() + " did not become durable: " + failure.getMessage(), failure);
-    }
-
-    private void loseAppends(ApiException reason) {
-        lock.lock();
-        try {
-            hasLostAppends = true;
-        } finally {
-            lock.unlock();
-        }
-        fail(reason);
-    }
-
-    /** @param reason what clients with appends in flight are told */
-    private void fail(ApiException reason) {
-        List<Pending> lost;
-        lock.lock();
-        try {
-            if (failed) {
-                return;
-            }
-            failed = true;
-            lost = new ArrayList<>(inFlight);
-            inFlight.clear();
-        } finally {
-            lock.unlock();
-        }
-        for (Pending pending : lost) {
-            pending.durable.completeExceptionally(reason);
-        }
-        for (HighWatermarkListener listener : listeners) {
-            listener.onFailed(this);
-        }
-    }
-
-    /** One append on its way into the WAL. */
-    private final class Pending extends StreamAppend {
-        private final CompletableFuture<Long> durable = new CompletableFuture<>();
-
-        Pending(long baseOffset, long endOffset, long maxTimestampMs, SharedBytes bytes) {
-            super(baseOffset, endOffset, maxTimestampMs, bytes);
-        }
-
-        @Override
-        public void completed(@Nullable FreshetException failure) {
-            Partition.this.completed(this, failure);
         }
     }
 }

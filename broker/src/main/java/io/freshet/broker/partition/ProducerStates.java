@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
+import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -337,5 +338,19 @@ final class ProducerStates {
     Optional<ProducerStateEntry> withOpenTransaction(long producerId) {
         return manager.lastEntry(producerId)
                 .filter(producer -> producer.currentTxnFirstOffset().isPresent());
+    }
+
+    static ProducerState describe(ProducerStateEntry entry) {
+        BatchMetadata last = null;
+        for (BatchMetadata batch : entry.batchMetadata()) {
+            last = batch;
+        }
+        return new ProducerState()
+                .setProducerId(entry.producerId())
+                .setProducerEpoch(entry.producerEpoch())
+                .setLastSequence(last == null ? -1 : last.lastSeq())
+                .setLastTimestamp(entry.lastTimestamp())
+                .setCoordinatorEpoch(entry.coordinatorEpoch())
+                .setCurrentTxnStartOffset(entry.currentTxnFirstOffset().orElse(-1));
     }
 }

@@ -5,7 +5,7 @@ package io.freshet.broker.partition;
 public enum WriteMode {
     /** Clients and coordinators. */
     OPEN,
-    /** Only {@link Partition#appendCopied}: another cluster orders the records, ends their transactions and deletes them. */
+    /** Only {@link CopiedLog#append}: another cluster orders the records, ends their transactions and deletes them. */
     COPIED,
     /** Nobody, for a moment. */
     HELD

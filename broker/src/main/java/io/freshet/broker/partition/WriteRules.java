@@ -4,6 +4,8 @@ package io.freshet.broker.partition;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 
 /**
  * Lets a feature restrict changes to partitions. Thread-safe. The lookups must be cheap and must not block, because partitions call them
@@ -14,6 +16,16 @@ public final class WriteRules {
     private volatile ToLongFunction<TopicPartition> keptFrom = partition -> Long.MAX_VALUE;
     private volatile SourceLookup sourceLookup = SourceLookup.NONE;
     private volatile RecordDeleter deleter = (log, offset, locally) -> locally.apply(offset);
+    private volatile Function<TopicPartition, String> appendMessage =
+            partition -> partition + " does not accept this append now; retry";
+    private volatile Function<TopicPartition, String> deletionMessage =
+            partition -> "The records of " + partition + " are still needed; retry later";
+
+    /** Replaces the error messages for the appends and deletions that these rules reject. */
+    public void useMessages(Function<TopicPartition, String> append, Function<TopicPartition, String> deletion) {
+        appendMessage = append;
+        deletionMessage = deletion;
+    }
 
     /** Replaces the lookup of a topic's mode. */
     public void useModes(Function<String, WriteMode> lookup) {
@@ -53,5 +65,15 @@ public final class WriteRules {
 
     long keptFrom(TopicPartition partition) {
         return modeOf(partition.topic()) == WriteMode.OPEN ? keptFrom.applyAsLong(partition) : 0;
+    }
+
+    void requireMode(TopicPartition partition, WriteMode required) {
+        if (modeOf(partition.topic()) != required) {
+            throw new NotLeaderOrFollowerException(appendMessage.apply(partition));
+        }
+    }
+
+    PolicyViolationException deletionRejected(TopicPartition partition) {
+        return new PolicyViolationException(deletionMessage.apply(partition));
     }
 }

@@ -6,7 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.metadata.MetadataNode;
 import io.freshet.metadata.log.PeerRequests;
-import java.nio.ByteBuffer;
+import io.freshet.rpc.EnvelopeProtocol;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +14,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.EnvelopeRequest;
 import org.apache.kafka.common.requests.EnvelopeResponse;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
@@ -121,9 +120,8 @@ public final class Peers implements AutoCloseable {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.UNAVAILABLE, "Broker " + brokerId + " is currently unreachable; retry"));
         }
-        EnvelopeRequest.Builder envelope =
-                new EnvelopeRequest.Builder(ByteBuffer.wrap(Question.encode(question)), new byte[0], new byte[0]);
-        return requests.send(node, envelope).thenApply(EnvelopeResponse.class::cast);
+        return requests.send(node, EnvelopeProtocol.BROKER_QUERY.wrap(Question.encode(question)))
+                .thenApply(EnvelopeResponse.class::cast);
     }
 
     static <T> T read(EnvelopeResponse response, int brokerId, Class<T> type) {
@@ -147,10 +145,15 @@ public final class Peers implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
-        isClosed = true;
-        if (opened != null) {
-            opened.close();
+    public void close() {
+        PeerRequests requests;
+        synchronized (this) {
+            isClosed = true;
+            requests = opened;
+        }
+        // Outside the lock, because the dependents of the requests that fail now may send others.
+        if (requests != null) {
+            requests.close();
         }
     }
 }

@@ -2,12 +2,12 @@
 package io.freshet.broker.peers;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.CommandEnvelopes;
 import io.freshet.broker.api.Replies;
 import io.freshet.broker.api.Rights;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.rpc.EnvelopeProtocol;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /** Serves ENVELOPE requests: other brokers' questions, which the {@link ApiRouter} has authorized, and operators' commands. */
 public record QuestionApi(QuestionRouter questions, Rights rights) {
+    static final int MAX_COMMAND_BYTES = 256 * 1024;
+
     private static final Logger LOG = LoggerFactory.getLogger(QuestionApi.class);
 
     public void register(ApiRouter router) {
@@ -27,8 +29,8 @@ public record QuestionApi(QuestionRouter questions, Rights rights) {
 
     private void handle(KafkaRequest request) {
         EnvelopeRequest envelope = (EnvelopeRequest) request.body();
-        CompletableFuture<Object> result = CommandEnvelopes.isCommand(envelope)
-                ? run(request, CommandEnvelopes.unwrap(envelope))
+        CompletableFuture<Object> result = EnvelopeProtocol.OPERATOR_COMMAND.matches(envelope)
+                ? run(request, EnvelopeProtocol.OPERATOR_COMMAND.unwrap(envelope))
                 : questions.answer(Question.decode(envelope.requestData(), Question.class));
         Replies.whenDone(
                 request, result, value -> new EnvelopeResponse(ByteBuffer.wrap(Question.encode(value)), Errors.NONE));
@@ -41,11 +43,10 @@ public record QuestionApi(QuestionRouter questions, Rights rights) {
     }
 
     private static Question parse(ByteBuffer command) {
-        if (command.remaining() > CommandEnvelopes.MAX_BYTES) {
+        if (command.remaining() > MAX_COMMAND_BYTES) {
             throw new FreshetException(
                     ErrorKind.INVALID,
-                    "The command has " + command.remaining() + " bytes, and the maximum is "
-                            + CommandEnvelopes.MAX_BYTES);
+                    "The command has " + command.remaining() + " bytes, and the maximum is " + MAX_COMMAND_BYTES);
         }
         return Question.decode(command, Question.class);
     }

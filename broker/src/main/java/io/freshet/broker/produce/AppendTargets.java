@@ -32,6 +32,13 @@ public record AppendTargets(
         return current != null && current.isHolding();
     }
 
+    void onHeld() {
+        WriteRouter current = router.get();
+        if (current != null) {
+            current.onHeld();
+        }
+    }
+
     /** See {@link WriteRouter#adapt}. */
     void adapt(ProduceRequest request) {
         WriteRouter current = router.get();

@@ -31,7 +31,7 @@ record ForwardedAppends(RefusedBatches refused, BooleanSupplier mayServe, Clock 
                 .flip();
         log.validate(records);
         CompletableFuture<Written> result = new CompletableFuture<>();
-        log.forwards().begin();
+        log.copy().forwards().begin();
         result.whenComplete((written, error) -> {
                     if (error != null) {
                         slot.failed(error);
@@ -39,7 +39,7 @@ record ForwardedAppends(RefusedBatches refused, BooleanSupplier mayServe, Clock 
                         acknowledge(log, batch, written, slot);
                     }
                 })
-                .whenComplete((written, error) -> log.forwards().end());
+                .whenComplete((written, error) -> log.copy().forwards().end());
         try {
             router.forward(new ForwardedWrite(
                     log,
@@ -65,7 +65,7 @@ record ForwardedAppends(RefusedBatches refused, BooleanSupplier mayServe, Clock 
     }
 
     private void acknowledge(Partition log, @Nullable ProducerBatch batch, Written written, PendingProduce.Slot slot) {
-        if (!log.mayAcknowledgeForward() || !mayServe.getAsBoolean()) {
+        if (!log.copy().mayAcknowledgeForward() || !mayServe.getAsBoolean()) {
             slot.failed(new TimeoutException("This broker stopped leading "
                     + log.id().topicPartition() + " while it forwarded the batch, which may have been written"));
             return;

@@ -86,7 +86,7 @@ record TransactionChecks(
             TopicPartition partition =
                     new TopicPartition(topic, part.partition().index());
             try {
-                // Throws for a linked topic before the coordinator adds it to the transaction.
+                // The router must reject a batch before the coordinator adds its partition to the transaction.
                 partitions.forwarderOf(topic, batch);
                 VerificationGuard guard = partitions
                         .require(partition)

@@ -18,6 +18,9 @@ public interface WriteRouter {
     /** Whether requests for the topic must wait. They keep their order, and are checked again every few milliseconds. */
     boolean isHeld(String topic);
 
+    /** Called for each request that starts to wait while {@link #isHolding} is true. */
+    void onHeld();
+
     /**
      * Whether the batch goes to {@link #forward} instead of the local log.
      *

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.quota;
 
-import io.freshet.broker.api.CommandEnvelopes;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
+import io.freshet.rpc.EnvelopeProtocol;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Set;
@@ -41,6 +41,7 @@ public final class QuotaGate implements RequestHandler {
 
     private static boolean isBetweenBrokers(KafkaRequest request) {
         return BETWEEN_BROKERS.contains(request.header().apiKey())
-                && !(request.body() instanceof EnvelopeRequest envelope && CommandEnvelopes.isCommand(envelope));
+                && !(request.body() instanceof EnvelopeRequest envelope
+                        && EnvelopeProtocol.OPERATOR_COMMAND.matches(envelope));
     }
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.share;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import io.freshet.common.runtime.LogLimiter;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
@@ -19,15 +18,11 @@ import org.slf4j.helpers.MessageFormatter;
  * by many threads.
  */
 final class RefusalLog {
-    private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(10);
-
     private final LongSupplier nanoTime;
-    private final AtomicLong nextAtNs;
-    private final AtomicInteger unsaid = new AtomicInteger();
+    private final LogLimiter warnings = new LogLimiter(Duration.ofSeconds(10));
 
     RefusalLog(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
-        this.nextAtNs = new AtomicLong(nanoTime.getAsLong());
     }
 
     /** Makes loggers whose refusals are counted together with those of all others made here. */
@@ -45,15 +40,12 @@ final class RefusalLog {
     }
 
     private void refused(Logger log, String message, Object @Nullable [] arguments) {
-        long nowNs = nanoTime.getAsLong();
-        long dueNs = nextAtNs.get();
-        if (nowNs - dueNs < 0 || !nextAtNs.compareAndSet(dueNs, nowNs + PERIOD_NS)) {
-            unsaid.incrementAndGet();
+        if (!warnings.tryAcquire(nanoTime.getAsLong())) {
             return;
         }
         log.warn(
                 "Rejected an invalid share group state request ({} similar warnings suppressed): {}",
-                unsaid.getAndSet(0),
+                warnings.takeSuppressed(),
                 MessageFormatter.basicArrayFormat(message, arguments));
     }
 

@@ -25,6 +25,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.ssl.SslFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +102,8 @@ class ListenerTlsTest {
                 "genpkey -algorithm ed25519",
                 "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -aes256 -pass pass:secret"
             })
+    @Tag("slow")
+    @Tag("security")
     void servesAndConnectsWithEachKeyFormat(String keyCommand) throws Exception {
         secret.mount(secret.issue(keyCommand, "ca", 30, LOCALHOST));
         values.put("ssl.key.password", "secret");
@@ -217,6 +220,8 @@ class ListenerTlsTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("security")
     void readsConfigProvidersAgainAutomatically() throws Exception {
         values.remove("ssl.keystore.location");
         values.put("config.providers", "dir");

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  * producer for aborted that had aborted one just before, and leaves too much; there, what a reader sees is compared. The seed is
  * {@code freshet.cleaning.seed}, the number of runs {@code freshet.cleaning.runs}.
  */
+@Tag("slow")
+@Tag("storage")
 class CleanerDifferentialTest {
     private static final long DELETE_RETENTION_MS = 10_000;
     private static final double LOAD_FACTOR = 0.9;

@@ -39,6 +39,7 @@ import org.apache.kafka.server.BrokerFeatures;
 import org.apache.kafka.server.common.FinalizedFeatures;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands in envelopes over real sockets: what arrives, what is lost, and what is told about it. */
@@ -144,6 +145,8 @@ class EnvelopeChannelTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("cluster")
     void goesOnAfterTheServerCameBack() throws Exception {
         Node node = serveFirstOnly();
         CompletableFuture<ByteBuffer> lost = channel.send(node, number(1), TIMEOUT_MS);

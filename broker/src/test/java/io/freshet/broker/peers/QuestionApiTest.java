@@ -4,12 +4,12 @@ package io.freshet.broker.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.broker.api.ApiRouter;
-import io.freshet.broker.api.CommandEnvelopes;
 import io.freshet.broker.api.Entrances;
 import io.freshet.broker.api.Rights;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.common.ErrorKind;
 import io.freshet.protocol.Caller;
+import io.freshet.rpc.EnvelopeProtocol;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,14 +99,17 @@ class QuestionApiTest {
     }
 
     private CommandResponse runAsDescriber(String subject) {
-        EnvelopeResponse response =
-                send(AclOperation.DESCRIBE, CommandEnvelopes.wrap(Question.encode(Question.about(subject))));
+        EnvelopeResponse response = send(
+                AclOperation.DESCRIBE,
+                EnvelopeProtocol.OPERATOR_COMMAND.wrap(Question.encode(Question.about(subject))));
         return Question.decode(response.responseData(), CommandResponse.class);
     }
 
     @Test
     void aCommandNeedsItsOwnPermission() {
-        assertThat(send(AclOperation.READ, CommandEnvelopes.wrap(Question.encode(Question.about("look"))))
+        assertThat(send(
+                                AclOperation.READ,
+                                EnvelopeProtocol.OPERATOR_COMMAND.wrap(Question.encode(Question.about("look"))))
                         .error())
                 .isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
         assertThat(runAsDescriber("change").error()).isEqualTo(ErrorKind.DENIED);
@@ -117,7 +120,7 @@ class QuestionApiTest {
     @Test
     void aCommandDoesNotReachTheQuestionsOfBrokers() {
         assertThat(runAsDescriber("topic").error()).isEqualTo(ErrorKind.INVALID);
-        assertThat(runAsDescriber("x".repeat(CommandEnvelopes.MAX_BYTES)).message())
+        assertThat(runAsDescriber("x".repeat(QuestionApi.MAX_COMMAND_BYTES)).message())
                 .contains("the maximum is");
         assertThat(asked).isEmpty();
     }

@@ -12,6 +12,7 @@ import io.freshet.broker.partition.LedPartitions;
 import io.freshet.broker.partition.Partition;
 import io.freshet.broker.partition.PartitionFixture;
 import io.freshet.broker.partition.TransactionVerifier;
+import io.freshet.broker.produce.ProduceHandler.FeatureStage;
 import io.freshet.broker.traffic.TopicTraffic.Totals;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
@@ -205,6 +206,23 @@ class ProduceHandlerTest {
         };
 
         assertOnlyTheFirstBatchIsAccepted(stream);
+    }
+
+    @Test
+    void featureStagesRunInTheirDeclaredOrder() {
+        List<FeatureStage> passed = new ArrayList<>();
+        for (FeatureStage stage : List.of(FeatureStage.ROUTING, FeatureStage.CLIENT_ZONE, FeatureStage.RELAY)) {
+            handler.install(stage, next -> request -> {
+                passed.add(stage);
+                next.handle(request);
+            });
+        }
+
+        send(-1, 9, part(0, ofProducer(0)));
+
+        assertThat(passed).containsExactly(FeatureStage.CLIENT_ZONE, FeatureStage.ROUTING, FeatureStage.RELAY);
+        assertThat(stream.waiting()).isOne();
+        stream.durable(1);
     }
 
     private void assertOnlyTheFirstBatchIsAccepted(ScriptedStream open) {

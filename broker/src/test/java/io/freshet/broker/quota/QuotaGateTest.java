@@ -3,11 +3,11 @@ package io.freshet.broker.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.broker.api.CommandEnvelopes;
 import io.freshet.broker.fake.ControlFixture;
 import io.freshet.broker.fake.FakeRequest;
 import io.freshet.broker.partition.PartitionFixture;
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.rpc.EnvelopeProtocol;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
@@ -88,7 +88,8 @@ class QuotaGateTest {
     void commandsOfOperatorsAreCountedButRequestsOfBrokersAreNot() {
         set("request_percentage", 1e-9, Map.of("user", "<default>"));
         quotas.follow(broker.cluster);
-        FakeRequest command = send(CommandEnvelopes.wrap(new byte[0]).build());
+        FakeRequest command =
+                send(EnvelopeProtocol.OPERATOR_COMMAND.wrap(new byte[0]).build());
         FakeRequest question = send(
                 new EnvelopeRequest.Builder(ByteBuffer.wrap(new byte[] {'{', '}'}), new byte[0], new byte[0]).build());
 

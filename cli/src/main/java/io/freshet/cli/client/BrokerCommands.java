@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.client;
 
-import io.freshet.broker.api.CommandEnvelopes;
 import io.freshet.broker.peers.CommandResponse;
 import io.freshet.broker.peers.Question;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.rpc.EnvelopeProtocol;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -50,7 +50,7 @@ public final class BrokerCommands {
             Node broker = connect(client);
             ClientRequest request = client.newClientRequest(
                     broker.idString(),
-                    CommandEnvelopes.wrap(Question.encode(command)),
+                    EnvelopeProtocol.OPERATOR_COMMAND.wrap(Question.encode(command)),
                     Time.SYSTEM.milliseconds(),
                     true);
             return read(

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.rehearse;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.freshet.cli.http.HttpLogin;
+import io.freshet.cli.http.NodeHttp;
+import io.freshet.common.FreshetException;
 import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -25,22 +26,17 @@ record Killing(@Nullable String command, String http, HttpLogin login) {
         }
         String base = HttpLogin.url(http);
         try {
-            HttpResponse<String> answer = login.client(PATIENCE)
-                    .send(
-                            login.request(http, "/api/storage")
-                                    .timeout(PATIENCE)
-                                    .build(),
-                            HttpResponse.BodyHandlers.ofString());
-            if (answer.statusCode() == 200) {
-                return new ObjectMapper().readTree(answer.body()).path("nodeId").asInt();
+            NodeHttp.Response response = new NodeHttp(http, login, PATIENCE).get("/api/storage", PATIENCE);
+            if (response.status() == 200) {
+                return response.as(JsonNode.class).path("nodeId").asInt();
             }
-            throw Outcome.leftOut(
-                    "cannot identify the broker at " + base + ": it returned HTTP " + answer.statusCode());
+            throw Outcome.leftOut("cannot identify the broker at " + base + ": it returned HTTP " + response.status());
         } catch (IOException e) {
             throw Outcome.failed("the broker at " + base + " did not respond: " + e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw Outcome.failed("interrupted while requesting the broker ID");
+        } catch (FreshetException e) {
+            throw e.getCause() instanceof InterruptedException
+                    ? Outcome.failed("interrupted while requesting the broker ID")
+                    : e;
         }
     }
 

@@ -5,10 +5,10 @@ import static io.freshet.cli.output.TextTable.left;
 import static io.freshet.cli.output.TextTable.right;
 
 import io.freshet.broker.config.TableKeys;
-import io.freshet.cli.http.Catalogs;
 import io.freshet.cli.http.HttpLogin;
 import io.freshet.cli.output.Printing;
 import io.freshet.cli.output.TextTable;
+import io.freshet.cli.table.Catalogs;
 import io.freshet.cli.table.ClientConfig;
 import io.freshet.cli.table.ClusterIndexes;
 import io.freshet.cli.table.ClusterRegistry;

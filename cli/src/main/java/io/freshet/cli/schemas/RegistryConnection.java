@@ -4,6 +4,7 @@ package io.freshet.cli.schemas;
 import io.freshet.broker.link.registry.RegistryApi;
 import io.freshet.broker.link.registry.RegistryApi.Call;
 import io.freshet.cli.http.HttpLogin;
+import io.freshet.cli.http.NodeHttp;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.registry.RegistryService.Response;
@@ -11,8 +12,6 @@ import io.freshet.common.table.RegistryAddress;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
@@ -49,42 +48,35 @@ final class RegistryConnection {
                     "--http must be HOST:PORT or an HTTP or HTTPS URL; specify credentials with --command-config");
         }
         String base = url.endsWith(ROOT) ? url : url + ROOT;
-        HttpClient client = login.client(Duration.ofSeconds(5));
+        NodeHttp client = new NodeHttp(base, login, Duration.ofSeconds(5));
         return RegistryApi.own(call -> send(client, base, call));
     }
 
-    private Response send(HttpClient client, String base, Call call) {
-        HttpRequest request = login.request(base, call.target())
+    private static Response send(NodeHttp client, String base, Call call) {
+        HttpRequest.Builder request = client.request(call.target(), TIMEOUT)
                 .version(HttpClient.Version.HTTP_1_1)
-                .timeout(TIMEOUT)
                 .header("Content-Type", "application/vnd.schemaregistry.v1+json")
-                .method(call.method(), HttpRequest.BodyPublishers.ofString(call.body()))
-                .build();
+                .method(call.method(), HttpRequest.BodyPublishers.ofString(call.body()));
         try {
-            HttpResponse<String> response =
-                    client.send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
-            if (response.statusCode() == 401) {
+            NodeHttp.Response response = client.send(request);
+            if (response.status() == 401) {
                 throw new FreshetException(
                         ErrorKind.DENIED,
                         "The broker at " + base + " requires valid credentials; specify them with --command-config");
             }
-            if (response.statusCode() == 404
-                    && NO_ROUTE.matcher(response.body()).find()) {
+            if (response.status() == 404 && NO_ROUTE.matcher(response.body()).find()) {
                 throw new FreshetException(
                         ErrorKind.MISSING,
                         "There is no schema registry at " + base
                                 + "; specify a broker's http.listener with --http, not its registry.listener");
             }
-            return new Response(response.statusCode(), response.body());
+            return new Response(response.status(), response.body());
         } catch (IOException e) {
             throw new FreshetException(
                     ErrorKind.UNAVAILABLE,
                     "No response from a broker at " + base + " (" + e
                             + "); specify the host:port of its http.listener with --http. It is safe to retry",
                     e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while waiting for " + base, e);
         }
     }
 }

@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.broker.inspect.StoragePages;
 import io.freshet.cli.http.HttpLogin;
+import io.freshet.cli.http.NodeHttp;
 import io.freshet.common.ErrorKind;
-import io.freshet.common.FreshetException;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.recovery.NodeStorage;
 import java.io.IOException;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,16 +26,11 @@ final class NodeClient implements NodeStorage {
     private static final int IDS_PER_REQUEST = 100;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final String address;
-    private final HttpLogin login;
-    private final HttpClient http;
-    private final ObjectMapper json = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private final NodeHttp http;
 
     /** {@code address} is host:port or a URL. */
     NodeClient(String address, HttpLogin login) {
-        this.address = address;
-        this.login = login;
-        this.http = login.client(Duration.ofSeconds(10));
+        this.http = new NodeHttp(address, login, Duration.ofSeconds(10));
     }
 
     StoragePages.Overview overview() {
@@ -144,36 +135,22 @@ final class NodeClient implements NodeStorage {
 
     private <T> T request(String path, Class<T> type) {
         try {
-            HttpResponse<String> response = http.send(
-                    login.request(address, path).timeout(TIMEOUT).build(),
-                    HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
-            if (response.statusCode() != 200) {
-                throw refused(path, response);
+            NodeHttp.Response response = http.get(path, TIMEOUT);
+            if (response.status() != 200) {
+                throw http.unexpectedStatus(kindOf(response.status()), path, response);
             }
-            return json.readValue(response.body(), type);
+            return response.as(type);
         } catch (IOException | IllegalArgumentException e) {
-            throw new FreshetException(
-                    ErrorKind.UNAVAILABLE,
-                    "No response from a node at " + HttpLogin.url(address) + " (" + e
-                            + "); specify the host:port of its http.listener with --http",
-                    e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Interrupted while waiting for a response from " + address, e);
+            throw http.noResponse("node", e);
         }
     }
 
-    private FreshetException refused(String path, HttpResponse<String> response) {
-        ErrorKind kind = switch (response.statusCode()) {
+    private static ErrorKind kindOf(int status) {
+        return switch (status) {
             case 401, 403, 429 -> ErrorKind.DENIED;
             case 404 -> ErrorKind.MISSING;
             case 503 -> ErrorKind.UNAVAILABLE;
             default -> ErrorKind.INTERNAL;
         };
-        return new FreshetException(
-                kind,
-                "The node at " + HttpLogin.url(address) + " returned HTTP " + response.statusCode() + " for " + path
-                        + ": " + response.body());
     }
 }

@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.table;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.cli.http.HttpLogin;
+import io.freshet.cli.http.NodeHttp;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.table.IndexStatus;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -24,8 +21,6 @@ import java.util.function.Consumer;
  * @param progress is notified when a call takes long
  */
 public record ClusterIndexes(String address, HttpLogin login, Consumer<String> progress) {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long POLL_MS = 200;
     private static final int POLLS_PER_NOTICE = 100;
@@ -41,7 +36,7 @@ public record ClusterIndexes(String address, HttpLogin login, Consumer<String> p
     }
 
     private IndexStatus await(String method, String topic) {
-        HttpClient client = login.client(TIMEOUT);
+        NodeHttp client = new NodeHttp(address, login, TIMEOUT);
         try {
             IndexStatus status = send(client, method, topic);
             for (int polls = 1; status.state() == IndexStatus.State.pending; polls++) {
@@ -60,17 +55,13 @@ public record ClusterIndexes(String address, HttpLogin login, Consumer<String> p
         }
     }
 
-    private IndexStatus send(HttpClient client, String method, String topic) throws IOException, InterruptedException {
+    private IndexStatus send(NodeHttp client, String method, String topic) throws IOException {
         String path = "/api/tables/" + URLEncoder.encode(topic, StandardCharsets.UTF_8) + "/index";
-        HttpResponse<String> response = client.send(
-                login.request(address, path)
-                        .method(method, HttpRequest.BodyPublishers.noBody())
-                        .timeout(TIMEOUT)
-                        .build(),
-                HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
-        int code = response.statusCode();
+        NodeHttp.Response response =
+                client.send(client.request(path, TIMEOUT).method(method, HttpRequest.BodyPublishers.noBody()));
+        int code = response.status();
         return code == HttpURLConnection.HTTP_OK || code == HttpURLConnection.HTTP_ACCEPTED
-                ? JSON.readValue(response.body(), IndexStatus.class)
+                ? response.as(IndexStatus.class)
                 : IndexStatus.unavailable(address + " returned HTTP " + code + ": "
                         + response.body().strip());
     }

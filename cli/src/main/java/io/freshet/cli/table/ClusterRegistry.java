@@ -2,6 +2,7 @@
 package io.freshet.cli.table;
 
 import io.freshet.cli.http.HttpLogin;
+import io.freshet.cli.http.NodeHttp;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.registry.RegistryService;
@@ -9,9 +10,6 @@ import io.freshet.common.registry.RegistryTransport;
 import io.freshet.table.PublishSettings;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.http.HttpClient;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +20,7 @@ public final class ClusterRegistry implements RegistryTransport {
 
     private final String address;
     private final HttpLogin login;
-    private @Nullable HttpClient client;
+    private @Nullable NodeHttp client;
 
     public ClusterRegistry(String address, HttpLogin login) {
         this.address = address;
@@ -55,32 +53,25 @@ public final class ClusterRegistry implements RegistryTransport {
 
     @Override
     public RegistryService.Response get(String target, long timeoutMs) {
-        HttpResponse<String> response;
+        NodeHttp.Response response;
         try {
-            response = client().send(
-                            login.request(address, "/registry" + target)
-                                    .timeout(Duration.ofMillis(timeoutMs))
-                                    .build(),
-                            HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+            response = client().get("/registry" + target, Duration.ofMillis(timeoutMs));
         } catch (IOException e) {
             throw new FreshetException(ErrorKind.UNAVAILABLE, "no response from " + address + "; check --http", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "the request was interrupted", e);
         }
-        if (response.statusCode() == HttpURLConnection.HTTP_UNAUTHORIZED
-                || response.statusCode() == HttpURLConnection.HTTP_FORBIDDEN) {
+        if (response.status() == HttpURLConnection.HTTP_UNAUTHORIZED
+                || response.status() == HttpURLConnection.HTTP_FORBIDDEN) {
             throw new FreshetException(
                     ErrorKind.DENIED,
                     "The schema registry at " + address + " denied the request " + target
                             + "; with --command-config, authenticate as a user who may read the subjects of the topic's records");
         }
-        return new RegistryService.Response(response.statusCode(), response.body());
+        return new RegistryService.Response(response.status(), response.body());
     }
 
-    private synchronized HttpClient client() {
+    private synchronized NodeHttp client() {
         if (client == null) {
-            client = login.client(CONNECT_TIMEOUT);
+            client = new NodeHttp(address, login, CONNECT_TIMEOUT);
         }
         return client;
     }

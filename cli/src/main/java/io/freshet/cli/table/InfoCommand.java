@@ -9,9 +9,8 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.cli.http.HttpLogin;
+import io.freshet.cli.http.NodeHttp;
 import io.freshet.cli.output.Printing;
 import io.freshet.cli.output.TextTable;
 import io.freshet.common.ErrorKind;
@@ -19,9 +18,6 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.table.TableReaders;
 import io.freshet.common.table.WrongColumn;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -188,21 +184,14 @@ final class InfoCommand implements Callable<Integer> {
     }
 
     private List<Info> states() {
-        HttpClient client = login.client(Duration.ofSeconds(5));
+        NodeHttp client = new NodeHttp(http, login, Duration.ofSeconds(5));
         try {
-            HttpResponse<String> response = client.send(
-                    login.request(http, "/api/tables?with=columns")
-                            .timeout(TIMEOUT)
-                            .build(),
-                    HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
-            if (response.statusCode() != 200) {
+            NodeHttp.Response response = client.get("/api/tables?with=columns", TIMEOUT);
+            if (response.status() != 200) {
                 throw new FreshetException(
-                        ErrorKind.UNAVAILABLE,
-                        http + " returned HTTP " + response.statusCode() + ": " + response.body());
+                        ErrorKind.UNAVAILABLE, http + " returned HTTP " + response.status() + ": " + response.body());
             }
-            return new ObjectMapper()
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .readValue(response.body(), new TypeReference<List<Info>>() {});
+            return response.as(new TypeReference<List<Info>>() {});
         } catch (JsonProcessingException | IllegalArgumentException e) {
             throw new FreshetException(
                     ErrorKind.INVALID,
@@ -213,10 +202,6 @@ final class InfoCommand implements Callable<Integer> {
                     ErrorKind.UNAVAILABLE,
                     "No response from a broker at " + http + " (" + e + "); specify its HTTP listener with --http",
                     e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FreshetException(
-                    ErrorKind.UNAVAILABLE, "Interrupted while waiting for a response from " + http, e);
         }
     }
 }

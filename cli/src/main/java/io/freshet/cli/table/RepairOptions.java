@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.table;
 
-import io.freshet.cli.http.Catalogs;
 import io.freshet.cli.http.HttpLogin;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

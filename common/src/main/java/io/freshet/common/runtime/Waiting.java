@@ -4,10 +4,13 @@ package io.freshet.common.runtime;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -17,7 +20,42 @@ import org.slf4j.LoggerFactory;
 public final class Waiting {
     private static final Logger LOG = LoggerFactory.getLogger(Waiting.class);
 
+    /**
+     * How a wait fails.
+     *
+     * @param kind of the error after a timeout or an interrupt
+     * @param onFailure converts the error of the future
+     */
+    public record Errors(
+            ErrorKind kind,
+            String timeoutMessage,
+            String interruptMessage,
+            Function<Throwable, FreshetException> onFailure) {}
+
     private Waiting() {}
+
+    /** The result of {@code future}, or one of {@code errors}. An interrupted thread stays interrupted. */
+    public static <T> T get(Future<T> future, Duration timeout, Errors errors) {
+        try {
+            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw errors.onFailure.apply(Objects.requireNonNullElse(e.getCause(), e));
+        } catch (TimeoutException e) {
+            throw new FreshetException(errors.kind, errors.timeoutMessage, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new FreshetException(errors.kind, errors.interruptMessage, e);
+        }
+    }
+
+    /** The response to a broker's request; INDETERMINATE if {@code responder} takes too long. */
+    public static <T> T forResponse(Future<T> future, long timeoutMs, String responder) {
+        String timedOut = responder + " did not respond within " + timeoutMs + " ms";
+        return get(
+                future,
+                Duration.ofMillis(timeoutMs),
+                new Errors(ErrorKind.INDETERMINATE, timedOut, "This broker is shutting down", FreshetException::of));
+    }
 
     /** Returns when {@code future} is done, or {@code timeout} is over. */
     public static void forAMoment(Duration timeout, CompletableFuture<?> future) {
@@ -33,20 +71,10 @@ public final class Waiting {
 
     /** The result of {@code future}; UNAVAILABLE naming {@code what} if it takes longer than {@code timeout}. */
     public static <T> T on(String what, Duration timeout, CompletableFuture<T> future) {
-        try {
-            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw FreshetException.of(e);
-        } catch (TimeoutException e) {
-            throw new FreshetException(
-                    ErrorKind.UNAVAILABLE,
-                    what + " timed out after " + timeout.toSeconds()
-                            + " s; check the log for an unreachable object store or an overloaded machine",
-                    e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "Interrupted while waiting for " + what, e);
-        }
+        String timedOut = what + " timed out after " + timeout.toSeconds()
+                + " s; check the log for an unreachable object store or an overloaded machine";
+        String interrupted = "Interrupted while waiting for " + what;
+        return get(future, timeout, new Errors(ErrorKind.UNAVAILABLE, timedOut, interrupted, FreshetException::of));
     }
 
     /** As {@link #on}, for work of any size: it times out only if {@code progress} does not change for {@code timeout}. */

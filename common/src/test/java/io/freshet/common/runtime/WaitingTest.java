@@ -67,6 +67,14 @@ class WaitingTest {
     }
 
     @Test
+    void aMissingResponseIsIndeterminate() {
+        assertThatThrownBy(() -> Waiting.forResponse(new CompletableFuture<>(), 1, "The source"))
+                .hasMessage("The source did not respond within 1 ms")
+                .isInstanceOfSatisfying(
+                        FreshetException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.INDETERMINATE));
+    }
+
+    @Test
     void timesOutWithoutProgress() {
         assertThatThrownBy(() ->
                         Waiting.whileProgressing("The work", Duration.ofMillis(1), () -> 7, new CompletableFuture<>()))

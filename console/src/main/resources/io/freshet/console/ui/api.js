@@ -20,7 +20,11 @@ export async function ask(path, signal, method = "GET", body = undefined) {
       signal,
       method,
       body: body === undefined ? undefined : JSON.stringify(body),
-      headers: { Accept: "application/json", "X-Requested-With": "freshet", ...(body === undefined ? {} : { "Content-Type": "application/json" }) },
+      headers: {
+        Accept: "application/json",
+        "X-Requested-With": "freshet",
+        ...(body === undefined ? {} : { "Content-Type": "application/json" }),
+      },
     });
   } catch (error) {
     if (error.name === "AbortError") throw error;
@@ -29,7 +33,8 @@ export async function ask(path, signal, method = "GET", body = undefined) {
   if (response.status === 401 && path !== "login") dispatchEvent(new Event(VISITOR_CHANGED));
   const text = await response.text();
   if (response.status === 204) return null;
-  if (response.status === 404 && path === "login") throw new Error("This node does not serve the console. Open the console on a broker.");
+  if (response.status === 404 && path === "login")
+    throw new Error("This node does not serve the console. Open the console on a broker.");
   let answer;
   try {
     answer = JSON.parse(text);

@@ -100,7 +100,9 @@ function App() {
   }, []);
   const mustLogIn = known.isAsked && !known.user;
   const screens = mustLogIn ? [] : SCREENS.filter(([, , , , isOfCluster]) => !isOfCluster || known.seesCluster);
-  const [name, title, Whole, One] = mustLogIn ? ["login", "Log in", Login] : (screens.find(([id]) => id === route.name) ?? screens[0]);
+  const [name, title, Whole, One] = mustLogIn
+    ? ["login", "Log in", Login]
+    : (screens.find(([id]) => id === route.name) ?? screens[0]);
   const isOne = route.item !== undefined && One;
   useEffect(() => {
     document.title = `${isOne ? `${route.item} · ` : ""}${title} · Freshet`;
@@ -115,7 +117,9 @@ function App() {
     }}>Skip to content</a>
     <header>
       <a class="brand" href=${to("overview")}><img src="ui/icon.svg" alt="" width="24" height="24" /> Freshet</a>
-      <nav aria-label="Screens">${screens.map(([id, text]) => html`<a href=${to(id)} aria-current=${id === name ? "page" : undefined}>${text}</a>`)}</nav>
+      <nav aria-label="Screens">${screens.map(
+        ([id, text]) => html`<a href=${to(id)} aria-current=${id === name ? "page" : undefined}>${text}</a>`,
+      )}</nav>
       <${User} />
       <${Theme} />
     </header>

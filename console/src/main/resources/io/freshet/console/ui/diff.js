@@ -31,7 +31,8 @@ export function differences(oldLines, newLines) {
   let start = 0;
   let [oldEnd, newEnd] = [before.length, after.length];
   while (start < oldEnd && start < newEnd && before[start] === after[start]) start++;
-  while (oldEnd > start && newEnd > start && before[oldEnd - 1] === after[newEnd - 1]) [oldEnd, newEnd] = [oldEnd - 1, newEnd - 1];
+  while (oldEnd > start && newEnd > start && before[oldEnd - 1] === after[newEnd - 1])
+    [oldEnd, newEnd] = [oldEnd - 1, newEnd - 1];
 
   // The length of the longest common subsequence from each pair of positions.
   const width = newEnd - start + 1;
@@ -40,7 +41,8 @@ export function differences(oldLines, newLines) {
   const at = (i, j) => (i - start) * width + j - start;
   for (let i = oldEnd - 1; common && i >= start; i--) {
     for (let j = newEnd - 1; j >= start; j--) {
-      common[at(i, j)] = before[i] === after[j] ? common[at(i + 1, j + 1)] + 1 : Math.max(common[at(i + 1, j)], common[at(i, j + 1)]);
+      common[at(i, j)] =
+        before[i] === after[j] ? common[at(i + 1, j + 1)] + 1 : Math.max(common[at(i + 1, j)], common[at(i, j + 1)]);
     }
   }
 

@@ -25,9 +25,15 @@ export const percent = (share) => `${tenths.format(share * 100)} %`;
 /** Such as "3 min", for something that lasted. */
 export function duration(ms) {
   if (ms < 0) return "unknown";
-  const steps = [[1000, "ms", 1], [60_000, "s", 1000], [3_600_000, "min", 60_000], [172_800_000, "h", 3_600_000]];
+  const steps = [
+    [1000, "ms", 1],
+    [60_000, "s", 1000],
+    [3_600_000, "min", 60_000],
+    [172_800_000, "h", 3_600_000],
+  ];
   for (const [below, unit, size] of steps) {
-    if (ms < below) return `${ms / size < 10 ? short.format(Math.floor((ms / size) * 10) / 10) : whole.format(Math.floor(ms / size))} ${unit}`;
+    if (ms < below)
+      return `${ms / size < 10 ? short.format(Math.floor((ms / size) * 10) / 10) : whole.format(Math.floor(ms / size))} ${unit}`;
   }
   return `${whole.format(Math.floor(ms / 86_400_000))} days`;
 }
@@ -43,7 +49,11 @@ export function time(ms) {
 export const plural = (number, one, many = `${one}s`) => `${count(number)} ${number === 1 ? one : many}`;
 
 /** Control characters as signs that can be seen. */
-export const visible = (text) => text.replace(/[\u0000-\u0008\u000b-\u001f]/g, (sign) => String.fromCharCode(0x2400 + sign.charCodeAt(0))).replaceAll("\u007f", "\u2421");
+export const visible = (text) =>
+  text
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters to replace
+    .replace(/[\u0000-\u0008\u000b-\u001f]/g, (sign) => String.fromCharCode(0x2400 + sign.charCodeAt(0)))
+    .replaceAll("\u007f", "\u2421");
 
 /** One word of a command line, whatever is in it. */
 export const shell = (text) => (/^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
@@ -56,7 +66,7 @@ export function csv(names, rows) {
     const safe = /^[\s]*[=+\-@\t\r|%]/.test(text) ? `'${text}` : text;
     return `"${safe.replaceAll('"', '""')}"`;
   };
-  return [names, ...rows].map((row) => row.map(cell).join(",")).join("\r\n") + "\r\n";
+  return [names, ...rows].map((row) => `${row.map(cell).join(",")}\r\n`).join("");
 }
 
 export function download(name, text) {

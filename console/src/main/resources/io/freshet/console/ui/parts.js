@@ -60,7 +60,10 @@ export const State = ({ kind, children }) => html`<span class="state ${kind}">${
 export function Strip({ parts, label }) {
   const sum = parts.reduce((all, [, amount]) => all + amount, 0);
   return html`<div class="strip" role="img" aria-label=${label}>
-    ${parts.map(([name, amount, kind]) => amount > 0 && html`<span class=${kind} title=${name} style=${{ flexGrow: amount / sum }}></span>`)}
+    ${parts.map(
+      ([name, amount, kind]) =>
+        amount > 0 && html`<span class=${kind} title=${name} style=${{ flexGrow: amount / sum }}></span>`,
+    )}
   </div>`;
 }
 

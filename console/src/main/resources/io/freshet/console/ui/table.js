@@ -14,11 +14,18 @@ export function Rows({ columns, rows, sort, onSort, label }) {
     const next = isDown || (!isUp && !column.isNumber) ? column.sort : `-${column.sort}`;
     return html`<button type="button" onClick=${() => onSort(next)}>${column.name}<span aria-hidden="true">${isUp ? " ↑" : isDown ? " ↓" : ""}</span></button>`;
   };
-  const order = (column) => (sort === column.sort ? "ascending" : sort === `-${column.sort}` ? "descending" : undefined);
+  const order = (column) =>
+    sort === column.sort ? "ascending" : sort === `-${column.sort}` ? "descending" : undefined;
   return html`<div class="scroll" tabindex="0" role="region" aria-label=${label}>
     <table>
-      <thead><tr>${columns.map((column) => html`<th scope="col" class=${column.isNumber ? "number" : ""} aria-sort=${column.sort && order(column)}>${head(column)}</th>`)}</tr></thead>
-      <tbody>${rows.map((row) => html`<tr>${columns.map((column) => html`<td class=${column.isNumber ? "number" : ""}>${column.cell(row)}</td>`)}</tr>`)}</tbody>
+      <thead><tr>${columns.map(
+        (column) =>
+          html`<th scope="col" class=${column.isNumber ? "number" : ""} aria-sort=${column.sort && order(column)}>${head(column)}</th>`,
+      )}</tr></thead>
+      <tbody>${rows.map(
+        (row) =>
+          html`<tr>${columns.map((column) => html`<td class=${column.isNumber ? "number" : ""}>${column.cell(row)}</td>`)}</tr>`,
+      )}</tbody>
     </table>
   </div>`;
 }
@@ -38,7 +45,8 @@ export function List({ path, columns, label, sort: usual, parameters = {}, empty
   }, [filter]);
   const from = useData(url(path, { sort, page, filter: asked, ...parameters }), every);
   return html`<${Loaded} from=${from}>${(list) => {
-    if (list.total === 0 && !asked) return html`<${Silent} silent=${list.silent} />${extra && html`<form class="tools" role="search">${extra}</form>`}${empty}`;
+    if (list.total === 0 && !asked)
+      return html`<${Silent} silent=${list.silent} />${extra && html`<form class="tools" role="search">${extra}</form>`}${empty}`;
     return html`
       <${Silent} silent=${list.silent} />
       <form class="tools" role="search" onSubmit=${(event) => event.preventDefault()}>
@@ -50,11 +58,14 @@ export function List({ path, columns, label, sort: usual, parameters = {}, empty
         setSort(next);
         setPage(1);
       }} />
-      ${list.pages > 1 && html`<nav class="pages" aria-label="Pages">
+      ${
+        list.pages > 1 &&
+        html`<nav class="pages" aria-label="Pages">
         <button type="button" disabled=${list.page <= 1} onClick=${() => setPage(list.page - 1)}>Previous</button>
         <span>Page ${list.page} of ${list.pages}</span>
         <button type="button" disabled=${list.page >= list.pages} onClick=${() => setPage(list.page + 1)}>Next</button>
-      </nav>`}
+      </nav>`
+      }
     `;
   }}<//>`;
 }

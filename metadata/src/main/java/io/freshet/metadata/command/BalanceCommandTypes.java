@@ -11,6 +11,8 @@ import io.freshet.metadata.balance.LoadReport;
 import io.freshet.metadata.balance.PartitionLoad;
 import io.freshet.metadata.balance.PlannedMove;
 import io.freshet.metadata.command.CommandType.Done;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.List;
 
 /** Commands about the brokers' loads: their numbers and how they are encoded. They concern the active controller's memory alone. */
@@ -49,7 +51,7 @@ public final class BalanceCommandTypes {
         return Codec.of((out, report) -> writeReport(out, report, withHomes), in -> readReport(in, withHomes));
     }
 
-    private static void writeReport(CommandWriter out, LoadReport report, boolean withHomes) {
+    private static void writeReport(WireWriter out, LoadReport report, boolean withHomes) {
         out.writeInt(report.brokerId());
         out.writeLong(report.brokerEpoch());
         out.writeList(report.hottest(), (to, of) -> {
@@ -64,7 +66,7 @@ public final class BalanceCommandTypes {
         writeLoad(out, report.rest());
     }
 
-    private static LoadReport readReport(CommandReader in, boolean withHomes) {
+    private static LoadReport readReport(WireReader in, boolean withHomes) {
         return new LoadReport(
                 in.readInt(),
                 in.readLong(),
@@ -76,25 +78,25 @@ public final class BalanceCommandTypes {
                 readLoad(in));
     }
 
-    private static void writeLoad(CommandWriter out, Load load) {
+    private static void writeLoad(WireWriter out, Load load) {
         writeDouble(out, load.bytesIn());
         writeDouble(out, load.bytesOut());
         writeDouble(out, load.requests());
     }
 
-    private static Load readLoad(CommandReader in) {
+    private static Load readLoad(WireReader in) {
         return new Load(readDouble(in), readDouble(in), readDouble(in));
     }
 
-    private static void writeDouble(CommandWriter out, double value) {
+    private static void writeDouble(WireWriter out, double value) {
         out.writeLong(Double.doubleToLongBits(value));
     }
 
-    private static double readDouble(CommandReader in) {
+    private static double readDouble(WireReader in) {
         return Double.longBitsToDouble(in.readLong());
     }
 
-    private static void writeDescription(CommandWriter out, BalanceDescription balance) {
+    private static void writeDescription(WireWriter out, BalanceDescription balance) {
         out.writeInt(balance.controllerId());
         writeSettings(out, balance.settings());
         out.writeList(balance.brokers(), BalanceCommandTypes::writeBroker);
@@ -107,10 +109,10 @@ public final class BalanceCommandTypes {
         out.writeList(balance.underWay(), BalanceCommandTypes::writeUnderWay);
         out.writeInt(balance.excludedPartitions());
         out.writeInt(balance.restingPartitions());
-        out.writeList(balance.notes(), CommandWriter::writeString);
+        out.writeList(balance.notes(), WireWriter::writeString);
     }
 
-    private static BalanceDescription readDescription(CommandReader in) {
+    private static BalanceDescription readDescription(WireReader in) {
         return new BalanceDescription(
                 in.readInt(),
                 readSettings(in),
@@ -124,27 +126,27 @@ public final class BalanceCommandTypes {
                 in.readList(BalanceCommandTypes::readUnderWay),
                 in.readInt(),
                 in.readInt(),
-                in.readList(CommandReader::readString));
+                in.readList(WireReader::readString));
     }
 
-    private static void writeSettings(CommandWriter out, BalanceSettings settings) {
+    private static void writeSettings(WireWriter out, BalanceSettings settings) {
         out.writeBoolean(settings.isEnabled());
         out.writeInt(settings.movesPerMinute());
         writeDouble(out, settings.tolerance());
-        out.writeList(settings.excludedTopics(), CommandWriter::writeString);
-        out.writeList(settings.excludedBrokers(), CommandWriter::writeInt);
+        out.writeList(settings.excludedTopics(), WireWriter::writeString);
+        out.writeList(settings.excludedBrokers(), WireWriter::writeInt);
     }
 
-    private static BalanceSettings readSettings(CommandReader in) {
+    private static BalanceSettings readSettings(WireReader in) {
         return new BalanceSettings(
                 in.readBoolean(),
                 in.readInt(),
                 readDouble(in),
-                in.readList(CommandReader::readString),
-                in.readList(CommandReader::readInt));
+                in.readList(WireReader::readString),
+                in.readList(WireReader::readInt));
     }
 
-    private static void writeBroker(CommandWriter out, BrokerState broker) {
+    private static void writeBroker(WireWriter out, BrokerState broker) {
         out.writeInt(broker.id());
         out.writeString(broker.rack());
         out.writeString(broker.whyNot());
@@ -152,11 +154,11 @@ public final class BalanceCommandTypes {
         out.writeInt(broker.partitions());
     }
 
-    private static BrokerState readBroker(CommandReader in) {
+    private static BrokerState readBroker(WireReader in) {
         return new BrokerState(in.readInt(), in.readNullableString(), in.readString(), readLoad(in), in.readInt());
     }
 
-    private static void writeMove(CommandWriter out, PlannedMove move) {
+    private static void writeMove(WireWriter out, PlannedMove move) {
         out.writeUuid(move.topicId());
         out.writeString(move.topic());
         out.writeInt(move.partition());
@@ -166,7 +168,7 @@ public final class BalanceCommandTypes {
         out.writeString(move.reason());
     }
 
-    private static PlannedMove readMove(CommandReader in) {
+    private static PlannedMove readMove(WireReader in) {
         return new PlannedMove(
                 in.readUuid(),
                 in.readString(),
@@ -177,7 +179,7 @@ public final class BalanceCommandTypes {
                 in.readString());
     }
 
-    private static void writeUnderWay(CommandWriter out, UnderWay move) {
+    private static void writeUnderWay(WireWriter out, UnderWay move) {
         out.writeUuid(move.topicId());
         out.writeString(move.topic());
         out.writeInt(move.partition());
@@ -185,7 +187,7 @@ public final class BalanceCommandTypes {
         out.writeInt(move.toBrokerId());
     }
 
-    private static UnderWay readUnderWay(CommandReader in) {
+    private static UnderWay readUnderWay(WireReader in) {
         return new UnderWay(in.readUuid(), in.readString(), in.readInt(), in.readInt(), in.readInt());
     }
 }

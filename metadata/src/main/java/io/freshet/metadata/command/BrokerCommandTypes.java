@@ -7,6 +7,8 @@ import io.freshet.metadata.ClusterController.Endpoint;
 import io.freshet.metadata.ClusterController.RegisteredBroker;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.command.CommandType.Done;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.List;
 
 /** Commands of broker processes, and the barrier: their numbers and how they are encoded. */
@@ -39,7 +41,7 @@ public final class BrokerCommandTypes {
                     80, "barrier", MirrorWait.NONE, Codec.nothing(Done.DONE))
             .repeatable();
 
-    private static final Codec<Long> LONG = Codec.of(CommandWriter::writeLong, CommandReader::readLong);
+    private static final Codec<Long> LONG = Codec.of(WireWriter::writeLong, WireReader::readLong);
 
     /** Asks for the log below an offset to be mirrored now. Returns at once, with the offset below which the caller need not wait. */
     public static final CommandType<Long, Long> AWAIT_MIRROR = CommandType.of(
@@ -60,36 +62,36 @@ public final class BrokerCommandTypes {
     public record Process(int brokerId, long brokerEpoch) {
         static final Codec<Process> CODEC = Codec.of(Process::write, Process::read);
 
-        static void write(CommandWriter out, Process process) {
+        static void write(WireWriter out, Process process) {
             out.writeInt(process.brokerId);
             out.writeLong(process.brokerEpoch);
         }
 
-        static Process read(CommandReader in) {
+        static Process read(WireReader in) {
             return new Process(in.readInt(), in.readLong());
         }
     }
 
-    private static void writeSpec(CommandWriter out, BrokerSpec spec) {
+    private static void writeSpec(WireWriter out, BrokerSpec spec) {
         out.writeInt(spec.brokerId());
         out.writeUuid(spec.incarnationId());
         writeEndpoints(out, spec.listeners());
         out.writeString(spec.rack());
-        out.writeList(spec.lanes().entries(), CommandWriter::writeString);
+        out.writeList(spec.lanes().entries(), WireWriter::writeString);
         FeatureCommandTypes.VERSIONS.write(out, spec.versions());
     }
 
-    private static BrokerSpec readSpec(CommandReader in) {
+    private static BrokerSpec readSpec(WireReader in) {
         return new BrokerSpec(
                 in.readInt(),
                 in.readUuid(),
                 readEndpoints(in),
                 in.readNullableString(),
-                WalLanes.ofEntries(in.readList(CommandReader::readString)),
+                WalLanes.ofEntries(in.readList(WireReader::readString)),
                 FeatureCommandTypes.VERSIONS.read(in));
     }
 
-    static void writeEndpoints(CommandWriter out, List<Endpoint> endpoints) {
+    static void writeEndpoints(WireWriter out, List<Endpoint> endpoints) {
         out.writeList(endpoints, (to, endpoint) -> {
             to.writeString(endpoint.listenerName());
             to.writeString(endpoint.securityProtocol());
@@ -98,7 +100,7 @@ public final class BrokerCommandTypes {
         });
     }
 
-    static List<Endpoint> readEndpoints(CommandReader in) {
+    static List<Endpoint> readEndpoints(WireReader in) {
         return in.readList(
                 from -> new Endpoint(from.readString(), from.readString(), from.readString(), from.readInt()));
     }

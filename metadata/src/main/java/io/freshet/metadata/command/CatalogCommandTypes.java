@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.command;
 
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,7 @@ public final class CatalogCommandTypes {
                                 }),
                                 in -> in.readList(from -> new EntryChange(
                                         from.readString(), from.readNullableString(), from.readNullableString()))),
-                        Codec.of(CommandWriter::writeBoolean, CommandReader::readBoolean))
+                        Codec.of(WireWriter::writeBoolean, WireReader::readBoolean))
                 .repeatable();
     }
 

@@ -4,6 +4,8 @@ package io.freshet.metadata.command;
 import io.freshet.metadata.ClusterController.ControllerSpec;
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.command.CommandType.Done;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.List;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.requests.ApiError;
@@ -34,7 +36,7 @@ public final class FeatureCommandTypes {
                     "registerController",
                     MirrorWait.NONE,
                     Codec.of(
-                            (CommandWriter out, ControllerSpec spec) -> {
+                            (WireWriter out, ControllerSpec spec) -> {
                                 out.writeInt(spec.nodeId());
                                 out.writeUuid(spec.incarnationId());
                                 BrokerCommandTypes.writeEndpoints(out, spec.listeners());
@@ -51,7 +53,7 @@ public final class FeatureCommandTypes {
             99,
             "unregisterController",
             MirrorWait.BEST_EFFORT,
-            Codec.<Integer>of(CommandWriter::writeInt, CommandReader::readInt));
+            Codec.<Integer>of(WireWriter::writeInt, WireReader::readInt));
 
     public static final List<CommandType<?, ?>> ALL =
             List.of(UPDATE_FEATURES, REGISTER_CONTROLLER, UNREGISTER_CONTROLLER);

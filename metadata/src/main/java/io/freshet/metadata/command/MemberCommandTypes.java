@@ -7,6 +7,8 @@ import io.freshet.metadata.ClusterController.PartitionHandOver;
 import io.freshet.metadata.WalLanes;
 import io.freshet.metadata.command.BrokerCommandTypes.Process;
 import io.freshet.metadata.command.CommandType.Done;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.List;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
@@ -62,15 +64,15 @@ public final class MemberCommandTypes {
             MirrorWait.NONE,
             Codec.of(HandOver::write, HandOver::read),
             Codec.<List<Boolean>>of(
-                    (out, moved) -> out.writeList(moved, CommandWriter::writeBoolean),
-                    in -> in.readList(CommandReader::readBoolean)));
+                    (out, moved) -> out.writeList(moved, WireWriter::writeBoolean),
+                    in -> in.readList(WireReader::readBoolean)));
 
     public static final CommandType<Drain, Done> DRAIN_BROKER = CommandType.doing(
                     26,
                     "drainBroker",
                     MirrorWait.BEST_EFFORT,
                     Codec.of(
-                            (CommandWriter out, Drain drain) -> {
+                            (WireWriter out, Drain drain) -> {
                                 out.writeInt(drain.brokerId);
                                 out.writeBoolean(drain.isDrained);
                             },
@@ -81,19 +83,18 @@ public final class MemberCommandTypes {
             27,
             "unregisterBroker",
             MirrorWait.BEST_EFFORT,
-            Codec.<Integer>of(CommandWriter::writeInt, CommandReader::readInt));
+            Codec.<Integer>of(WireWriter::writeInt, WireReader::readInt));
 
     public static final CommandType<Lanes, Done> NOTE_LANES = CommandType.doing(
                     30,
                     "noteLanes",
                     MirrorWait.NONE,
                     Codec.of(
-                            (CommandWriter out, Lanes noted) -> {
+                            (WireWriter out, Lanes noted) -> {
                                 Process.write(out, noted.source);
-                                out.writeList(noted.lanes.entries(), CommandWriter::writeString);
+                                out.writeList(noted.lanes.entries(), WireWriter::writeString);
                             },
-                            in -> new Lanes(
-                                    Process.read(in), WalLanes.ofEntries(in.readList(CommandReader::readString)))))
+                            in -> new Lanes(Process.read(in), WalLanes.ofEntries(in.readList(WireReader::readString)))))
             .repeatable();
 
     public static final List<CommandType<?, ?>> ALL = List.of(
@@ -115,7 +116,7 @@ public final class MemberCommandTypes {
 
     /** What {@code handOver} asks. */
     public record HandOver(Process source, List<PartitionHandOver> partitions) {
-        static void write(CommandWriter out, HandOver asked) {
+        static void write(WireWriter out, HandOver asked) {
             Process.write(out, asked.source);
             out.writeList(asked.partitions, (to, partition) -> {
                 to.writeUuid(partition.topicId());
@@ -125,7 +126,7 @@ public final class MemberCommandTypes {
             });
         }
 
-        static HandOver read(CommandReader in) {
+        static HandOver read(WireReader in) {
             return new HandOver(
                     Process.read(in),
                     in.readList(from ->
@@ -133,7 +134,7 @@ public final class MemberCommandTypes {
         }
     }
 
-    private static void writeHeartbeat(CommandWriter out, BrokerHeartbeat heartbeat) {
+    private static void writeHeartbeat(WireWriter out, BrokerHeartbeat heartbeat) {
         out.writeInt(heartbeat.brokerId());
         out.writeLong(heartbeat.brokerEpoch());
         out.writeLong(heartbeat.appliedOffset());
@@ -141,18 +142,18 @@ public final class MemberCommandTypes {
         out.writeBoolean(heartbeat.wantsShutdown());
     }
 
-    private static BrokerHeartbeat readHeartbeat(CommandReader in) {
+    private static BrokerHeartbeat readHeartbeat(WireReader in) {
         return new BrokerHeartbeat(in.readInt(), in.readLong(), in.readLong(), in.readBoolean(), in.readBoolean());
     }
 
-    private static void writeAnswer(CommandWriter out, HeartbeatAnswer answer) {
+    private static void writeAnswer(WireWriter out, HeartbeatAnswer answer) {
         out.writeBoolean(answer.isFenced());
         out.writeBoolean(answer.mayShutDown());
         out.writeBoolean(answer.isOver());
         out.writeLong(answer.sessionTimeoutMs());
     }
 
-    private static HeartbeatAnswer readAnswer(CommandReader in) {
+    private static HeartbeatAnswer readAnswer(WireReader in) {
         return new HeartbeatAnswer(in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readLong());
     }
 }

@@ -8,6 +8,8 @@ import io.freshet.metadata.ManifestPages.Page;
 import io.freshet.metadata.ManifestQuery;
 import io.freshet.metadata.ManifestQuery.From;
 import io.freshet.metadata.ObjectState;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.List;
 
 /** Questions about manifests and objects: their numbers and how they are encoded. */
@@ -44,7 +46,7 @@ public final class QueryTypes {
                     48,
                     "readRetiredObjects",
                     MirrorWait.NONE,
-                    Codec.of(CommandWriter::writeInt, CommandReader::readInt),
+                    Codec.of(WireWriter::writeInt, WireReader::readInt),
                     Codec.<List<RetiredObject>>of(
                             (out, objects) -> out.writeList(objects, (to, object) -> {
                                 to.writeLong(object.objectId());
@@ -58,8 +60,8 @@ public final class QueryTypes {
                     "readObjectStates",
                     MirrorWait.NONE,
                     Codec.<List<Long>>of(
-                            (out, ids) -> out.writeList(ids, CommandWriter::writeLong),
-                            in -> in.readList(CommandReader::readLong)),
+                            (out, ids) -> out.writeList(ids, WireWriter::writeLong),
+                            in -> in.readList(WireReader::readLong)),
                     Codec.<List<ObjectState>>of(
                             (out, states) -> out.writeList(states, (to, state) -> to.writeByte(number(state))),
                             in -> in.readList(QueryTypes::state)))
@@ -80,7 +82,7 @@ public final class QueryTypes {
         };
     }
 
-    private static ObjectState state(CommandReader in) {
+    private static ObjectState state(WireReader in) {
         byte number = in.readByte();
         return switch (number) {
             case 0 -> ObjectState.UNKNOWN;
@@ -90,7 +92,7 @@ public final class QueryTypes {
         };
     }
 
-    private static void writeQuery(CommandWriter out, ManifestQuery query) {
+    private static void writeQuery(WireWriter out, ManifestQuery query) {
         out.writeLong(query.minOffset());
         out.writeBoolean(query.isByStart());
         out.writeList(query.streams(), (to, from) -> {
@@ -101,7 +103,7 @@ public final class QueryTypes {
         out.writeInt(query.limit());
     }
 
-    private static ManifestQuery readQuery(CommandReader in) {
+    private static ManifestQuery readQuery(WireReader in) {
         return new ManifestQuery(
                 in.readLong(),
                 in.readBoolean(),
@@ -110,7 +112,7 @@ public final class QueryTypes {
                 in.readInt());
     }
 
-    private static void writePages(CommandWriter out, ManifestPages pages) {
+    private static void writePages(WireWriter out, ManifestPages pages) {
         out.writeLong(pages.offset());
         out.writeList(pages.pages(), (to, page) -> {
             to.writeLong(page.streamId());
@@ -119,7 +121,7 @@ public final class QueryTypes {
         });
     }
 
-    private static ManifestPages readPages(CommandReader in) {
+    private static ManifestPages readPages(WireReader in) {
         return new ManifestPages(
                 in.readLong(),
                 in.readList(from ->

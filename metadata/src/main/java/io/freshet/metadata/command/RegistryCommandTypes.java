@@ -2,6 +2,8 @@
 package io.freshet.metadata.command;
 
 import io.freshet.metadata.RegistryCommit;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.List;
 
 /** The commands of the schema registry: their numbers and encodings. */
@@ -13,7 +15,7 @@ public final class RegistryCommandTypes {
                     Codec.<List<RegistryCommit>>of(
                             (out, commits) -> out.writeList(commits, (to, commit) -> commit.write(to)),
                             in -> in.readList(RegistryCommit::read)),
-                    Codec.of(CommandWriter::writeLong, CommandReader::readLong))
+                    Codec.of(WireWriter::writeLong, WireReader::readLong))
             .repeatable();
 
     public static final List<CommandType<?, ?>> ALL = List.of(APPLY_REGISTRY_COMMITS);

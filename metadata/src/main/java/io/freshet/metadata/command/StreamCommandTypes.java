@@ -8,19 +8,21 @@ import io.freshet.common.stream.SegmentReplacement;
 import io.freshet.common.stream.SegmentReplacement.NewObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.metadata.command.CommandType.Done;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.List;
 import java.util.Set;
 
 /** Commands on streams, objects and jobs: their numbers and how they are encoded. */
 public final class StreamCommandTypes {
-    private static final Codec<Set<Long>> STREAM_IDS = Codec.of(
-            (out, ids) -> out.writeList(ids, CommandWriter::writeLong), in -> in.readSet(CommandReader::readLong));
+    private static final Codec<Set<Long>> STREAM_IDS =
+            Codec.of((out, ids) -> out.writeList(ids, WireWriter::writeLong), in -> in.readSet(WireReader::readLong));
 
     public static final CommandType<Integer, IdRange> RESERVE_OBJECT_IDS = CommandType.of(
                     40,
                     "reserveObjectIds",
                     MirrorWait.NONE,
-                    Codec.of(CommandWriter::writeInt, CommandReader::readInt),
+                    Codec.of(WireWriter::writeInt, WireReader::readInt),
                     BrokerCommandTypes.ID_RANGE)
             .repeatable();
 
@@ -59,8 +61,8 @@ public final class StreamCommandTypes {
                     "forgetObjects",
                     MirrorWait.NONE,
                     Codec.<List<Long>>of(
-                            (out, ids) -> out.writeList(ids, CommandWriter::writeLong),
-                            in -> in.readList(CommandReader::readLong)))
+                            (out, ids) -> out.writeList(ids, WireWriter::writeLong),
+                            in -> in.readList(WireReader::readLong)))
             .repeatable();
 
     public static final CommandType<JobLease, Boolean> LEASE_JOB = CommandType.of(
@@ -75,7 +77,7 @@ public final class StreamCommandTypes {
                                 out.writeLong(lease.durationMs);
                             },
                             in -> new JobLease(in.readString(), in.readInt(), in.readLong(), in.readLong())),
-                    Codec.of(CommandWriter::writeBoolean, CommandReader::readBoolean))
+                    Codec.of(WireWriter::writeBoolean, WireReader::readBoolean))
             .repeatable()
             .notLogged();
 
@@ -88,7 +90,7 @@ public final class StreamCommandTypes {
 
     public record JobLease(String job, int brokerId, long brokerEpoch, long durationMs) {}
 
-    private static void writeCommit(CommandWriter out, ObjectCommit commit) {
+    private static void writeCommit(WireWriter out, ObjectCommit commit) {
         out.writeLong(commit.objectId());
         out.writeLong(commit.sizeBytes());
         out.writeInt(commit.brokerId());
@@ -99,7 +101,7 @@ public final class StreamCommandTypes {
         });
     }
 
-    private static ObjectCommit readCommit(CommandReader in) {
+    private static ObjectCommit readCommit(WireReader in) {
         return new ObjectCommit(
                 in.readLong(),
                 in.readLong(),
@@ -108,7 +110,7 @@ public final class StreamCommandTypes {
                 in.readList(from -> new SegmentCommit(readSegment(from), from.readInt())));
     }
 
-    private static void writeReplacement(CommandWriter out, SegmentReplacement replacement) {
+    private static void writeReplacement(WireWriter out, SegmentReplacement replacement) {
         out.writeInt(replacement.brokerId());
         out.writeLong(replacement.brokerEpoch());
         out.writeList(replacement.objects(), (to, object) -> {
@@ -119,7 +121,7 @@ public final class StreamCommandTypes {
         out.writeList(replacement.inserted(), StreamCommandTypes::writeSegment);
     }
 
-    private static SegmentReplacement readReplacement(CommandReader in) {
+    private static SegmentReplacement readReplacement(WireReader in) {
         return new SegmentReplacement(
                 in.readInt(),
                 in.readLong(),
@@ -128,7 +130,7 @@ public final class StreamCommandTypes {
                 in.readList(StreamCommandTypes::readSegment));
     }
 
-    static void writeSegment(CommandWriter out, StreamSegment segment) {
+    static void writeSegment(WireWriter out, StreamSegment segment) {
         out.writeLong(segment.streamId());
         out.writeLong(segment.startOffset());
         out.writeLong(segment.endOffset());
@@ -138,7 +140,7 @@ public final class StreamCommandTypes {
         out.writeLong(segment.maxTimestampMs());
     }
 
-    static StreamSegment readSegment(CommandReader in) {
+    static StreamSegment readSegment(WireReader in) {
         return new StreamSegment(
                 in.readLong(),
                 in.readLong(),

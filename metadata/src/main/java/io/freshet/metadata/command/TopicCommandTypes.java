@@ -2,6 +2,8 @@
 package io.freshet.metadata.command;
 
 import io.freshet.metadata.ClusterController.ConfigChange;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,13 +34,13 @@ public final class TopicCommandTypes {
                     "createTopics",
                     MirrorWait.BEST_EFFORT,
                     Codec.of(
-                            (CommandWriter out, CreateTopics asked) -> {
+                            (WireWriter out, CreateTopics asked) -> {
                                 out.writeMessage(asked.request, CREATE_TOPICS_VERSION);
-                                out.writeList(asked.describable, CommandWriter::writeString);
+                                out.writeList(asked.describable, WireWriter::writeString);
                             },
                             in -> new CreateTopics(
                                     in.readMessage(new CreateTopicsRequestData(), CREATE_TOPICS_VERSION),
-                                    in.readSet(CommandReader::readString))),
+                                    in.readSet(WireReader::readString))),
                     Codec.of(
                             (out, answer) -> out.writeMessage(answer, CREATE_TOPICS_VERSION),
                             in -> in.readMessage(new CreateTopicsResponseData(), CREATE_TOPICS_VERSION)))
@@ -49,11 +51,10 @@ public final class TopicCommandTypes {
             "deleteTopics",
             MirrorWait.BEST_EFFORT,
             Codec.<List<Uuid>>of(
-                    (out, ids) -> out.writeList(ids, CommandWriter::writeUuid),
-                    in -> in.readList(CommandReader::readUuid)),
+                    (out, ids) -> out.writeList(ids, WireWriter::writeUuid), in -> in.readList(WireReader::readUuid)),
             Codec.<Map<Uuid, ApiError>>of(
-                    (out, errors) -> out.writeMap(errors, CommandWriter::writeUuid, TopicCommandTypes::writeError),
-                    in -> in.readMap(CommandReader::readUuid, TopicCommandTypes::readError)));
+                    (out, errors) -> out.writeMap(errors, WireWriter::writeUuid, TopicCommandTypes::writeError),
+                    in -> in.readMap(WireReader::readUuid, TopicCommandTypes::readError)));
 
     public static final CommandType<CreatePartitions, List<CreatePartitionsTopicResult>> CREATE_PARTITIONS =
             CommandType.of(
@@ -61,7 +62,7 @@ public final class TopicCommandTypes {
                             "createPartitions",
                             MirrorWait.BEST_EFFORT,
                             Codec.of(
-                                    (CommandWriter out, CreatePartitions asked) -> {
+                                    (WireWriter out, CreatePartitions asked) -> {
                                         out.writeList(
                                                 asked.topics,
                                                 (to, topic) -> to.writeMessage(topic, CREATE_PARTITIONS_VERSION));
@@ -109,26 +110,26 @@ public final class TopicCommandTypes {
 
     public record ConfigValues(Map<ConfigResource, Map<String, String>> values, boolean validateOnly) {}
 
-    private static void writeChanges(CommandWriter out, ConfigChanges asked) {
+    private static void writeChanges(WireWriter out, ConfigChanges asked) {
         out.writeMap(
                 asked.changes,
                 TopicCommandTypes::writeResource,
-                (to, changes) -> to.writeMap(changes, CommandWriter::writeString, (each, change) -> {
+                (to, changes) -> to.writeMap(changes, WireWriter::writeString, (each, change) -> {
                     each.writeByte(change.operation().id());
                     each.writeString(change.value());
                 }));
         out.writeBoolean(asked.validateOnly);
     }
 
-    private static ConfigChanges readChanges(CommandReader in) {
+    private static ConfigChanges readChanges(WireReader in) {
         return new ConfigChanges(
                 in.readMap(
                         TopicCommandTypes::readResource,
-                        from -> from.readMap(CommandReader::readString, TopicCommandTypes::readChange)),
+                        from -> from.readMap(WireReader::readString, TopicCommandTypes::readChange)),
                 in.readBoolean());
     }
 
-    private static ConfigChange readChange(CommandReader in) {
+    private static ConfigChange readChange(WireReader in) {
         byte operation = in.readByte();
         for (OpType known : OpType.values()) {
             if (known.id() == operation) {
@@ -138,37 +139,37 @@ public final class TopicCommandTypes {
         throw in.damaged("has an unknown configuration operation " + operation);
     }
 
-    private static void writeValues(CommandWriter out, ConfigValues asked) {
+    private static void writeValues(WireWriter out, ConfigValues asked) {
         out.writeMap(
                 asked.values,
                 TopicCommandTypes::writeResource,
-                (to, values) -> to.writeMap(values, CommandWriter::writeString, CommandWriter::writeString));
+                (to, values) -> to.writeMap(values, WireWriter::writeString, WireWriter::writeString));
         out.writeBoolean(asked.validateOnly);
     }
 
-    private static ConfigValues readValues(CommandReader in) {
+    private static ConfigValues readValues(WireReader in) {
         return new ConfigValues(
                 in.readMap(
                         TopicCommandTypes::readResource,
-                        from -> from.readMap(CommandReader::readString, CommandReader::readString)),
+                        from -> from.readMap(WireReader::readString, WireReader::readString)),
                 in.readBoolean());
     }
 
-    private static void writeResource(CommandWriter out, ConfigResource resource) {
+    private static void writeResource(WireWriter out, ConfigResource resource) {
         out.writeByte(resource.type().id());
         out.writeString(resource.name());
     }
 
-    private static ConfigResource readResource(CommandReader in) {
+    private static ConfigResource readResource(WireReader in) {
         return new ConfigResource(ConfigResource.Type.forId(in.readByte()), in.readString());
     }
 
-    static void writeError(CommandWriter out, ApiError error) {
+    static void writeError(WireWriter out, ApiError error) {
         out.writeShort(error.error().code());
         out.writeString(error.message());
     }
 
-    static ApiError readError(CommandReader in) {
+    static ApiError readError(WireReader in) {
         return new ApiError(Errors.forCode(in.readShort()), in.readNullableString());
     }
 }

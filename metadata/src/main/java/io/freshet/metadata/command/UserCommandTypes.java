@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.command;
 
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.List;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
@@ -34,8 +36,8 @@ public final class UserCommandTypes {
                                     credentials, (to, credential) -> to.writeMessage(credential, VERSION)),
                             in -> in.readList(from -> from.readMessage(new UserScramCredentialRecord(), VERSION))),
                     Codec.of(
-                            (out, users) -> out.writeList(users, CommandWriter::writeString),
-                            in -> in.readList(CommandReader::readString)));
+                            (out, users) -> out.writeList(users, WireWriter::writeString),
+                            in -> in.readList(WireReader::readString)));
 
     public static final List<CommandType<?, ?>> ALL = List.of(ALTER_SCRAM_CREDENTIALS, IMPORT_SCRAM_CREDENTIALS);
 

@@ -6,6 +6,8 @@ import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalStore;
 import io.freshet.metadata.command.BrokerCommandTypes.Process;
 import io.freshet.metadata.command.CommandType.Done;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.List;
 
 /** Commands on S3 WALs: their numbers and how they are encoded. */
@@ -63,7 +65,7 @@ public final class WalCommandTypes {
 
     public record Place(Process wal, WalPlacement placement) {}
 
-    private static void writePlace(CommandWriter out, Place place) {
+    private static void writePlace(WireWriter out, Place place) {
         Process.write(out, place.wal);
         out.writeInt(place.placement.version());
         out.writeList(place.placement.stores(), (element, store) -> {
@@ -72,25 +74,22 @@ public final class WalCommandTypes {
         });
     }
 
-    private static Place readPlace(CommandReader in) {
+    private static Place readPlace(WireReader in) {
         return new Place(
                 Process.read(in),
                 new WalPlacement(
                         in.readInt(), in.readList(store -> new WalStore(store.readString(), store.readString()))));
     }
 
-    private static void writeSeal(CommandWriter out, WalSeal seal) {
+    private static void writeSeal(WireWriter out, WalSeal seal) {
         out.writeInt(seal.brokerId());
         out.writeLong(seal.brokerEpoch());
         out.writeLong(seal.endSlot());
-        out.writeMap(seal.streamEnds(), CommandWriter::writeLong, CommandWriter::writeLong);
+        out.writeMap(seal.streamEnds(), WireWriter::writeLong, WireWriter::writeLong);
     }
 
-    private static WalSeal readSeal(CommandReader in) {
+    private static WalSeal readSeal(WireReader in) {
         return new WalSeal(
-                in.readInt(),
-                in.readLong(),
-                in.readLong(),
-                in.readMap(CommandReader::readLong, CommandReader::readLong));
+                in.readInt(), in.readLong(), in.readLong(), in.readMap(WireReader::readLong, WireReader::readLong));
     }
 }

@@ -2,20 +2,13 @@
 package io.freshet.metadata.log;
 
 import io.freshet.common.runtime.Clock;
+import io.freshet.rpc.ConnectionSettings;
+import io.freshet.rpc.ConnectionSettings.Growing;
 import java.util.Map;
-import org.apache.kafka.clients.ApiVersions;
-import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.KafkaClient;
-import org.apache.kafka.clients.ManualMetadataUpdater;
-import org.apache.kafka.clients.MetadataRecoveryStrategy;
-import org.apache.kafka.clients.NetworkClient;
-import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.NetworkReceive;
-import org.apache.kafka.common.network.Selectable;
-import org.apache.kafka.common.network.Selector;
-import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.raft.KafkaNetworkChannel;
 import org.apache.kafka.raft.NetworkChannel;
 import org.apache.kafka.raft.QuorumConfig;
@@ -28,17 +21,14 @@ import org.apache.kafka.raft.QuorumConfig;
 public final class PeerSockets {
     private static final long IDLE_MS = 600_000;
     private static final int MAX_IN_FLIGHT = 1;
-    private static final long RECONNECT_BACKOFF_MS = 50;
-    private static final long RECONNECT_BACKOFF_MAX_MS = 500;
+    private static final Growing RECONNECT_BACKOFF = new Growing(50, 500);
     private static final int RECEIVE_BUFFER_BYTES = 102_400;
 
     /**
      * The kernel repeats an attempt to connect after 1, 3, 7, 15 and 31 s: one that began while the network was cut would find out late that
      * it is mended, a new one does at once. Kafka's own 10 to 30 s would keep a node away for so long.
      */
-    private static final long CONNECT_TIMEOUT_MS = 2_000;
-
-    private static final long CONNECT_TIMEOUT_MAX_MS = 4_000;
+    private static final Growing CONNECT_TIMEOUT = new Growing(2_000, 4_000);
 
     private PeerSockets() {}
 
@@ -57,7 +47,8 @@ public final class PeerSockets {
         KafkaNetworkChannel channel = new KafkaNetworkChannel(
                 time,
                 listener,
-                client(connections, "raft-client-" + nodeId, MAX_IN_FLIGHT, requestTimeoutMs, true, time),
+                settings("raft-client-" + nodeId, MAX_IN_FLIGHT, requestTimeoutMs, true)
+                        .newClient(connections, time),
                 requestTimeoutMs,
                 "freshet-raft");
         channel.start();
@@ -71,45 +62,20 @@ public final class PeerSockets {
      */
     public static KafkaClient client(
             ChannelBuilder connections, String clientId, int maxInFlight, int requestTimeoutMs, Clock clock) {
-        return client(connections, clientId, maxInFlight, requestTimeoutMs, true, new ClockTime(clock));
+        return settings(clientId, maxInFlight, requestTimeoutMs, true).newClient(connections, new ClockTime(clock));
     }
 
-    static NetworkClient client(
-            ChannelBuilder connections,
-            String clientId,
-            int maxInFlight,
-            int requestTimeoutMs,
-            boolean asksVersions,
-            ClockTime time) {
-        LogContext context = new LogContext("[" + clientId + "] ");
-        Selector selector = new Selector(
-                NetworkReceive.UNLIMITED,
-                IDLE_MS,
-                new Metrics(),
-                time,
-                "raft-channel",
-                Map.of(),
-                false,
-                connections,
-                context);
-        return new NetworkClient(
-                selector,
-                new ManualMetadataUpdater(),
+    static ConnectionSettings settings(
+            String clientId, int maxInFlight, int requestTimeoutMs, boolean discoversVersions) {
+        return new ConnectionSettings(
                 clientId,
                 maxInFlight,
-                RECONNECT_BACKOFF_MS,
-                RECONNECT_BACKOFF_MAX_MS,
-                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                NetworkReceive.UNLIMITED,
                 RECEIVE_BUFFER_BYTES,
                 requestTimeoutMs,
-                CONNECT_TIMEOUT_MS,
-                CONNECT_TIMEOUT_MAX_MS,
-                time,
-                asksVersions,
-                new ApiVersions(),
-                context,
-                MetadataRecoveryStrategy.NONE,
-                BootstrapConfiguration.DISABLED,
-                false);
+                IDLE_MS,
+                CONNECT_TIMEOUT,
+                RECONNECT_BACKOFF,
+                discoversVersions);
     }
 }

@@ -3,7 +3,7 @@ package io.freshet.metadata.record;
 
 import io.freshet.metadata.FreshetVersion;
 import io.freshet.metadata.RegistryCommit;
-import io.freshet.metadata.command.CommandReader;
+import io.freshet.rpc.WireReader;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
@@ -26,7 +26,7 @@ public final class RegistryRecord extends OwnRecord {
     }
 
     public RegistryCommit commit() {
-        return RegistryCommit.read(new CommandReader("a schema registry record", (short) 0, ByteBuffer.wrap(encoded)));
+        return RegistryCommit.read(new WireReader("a schema registry record", (short) 0, ByteBuffer.wrap(encoded)));
     }
 
     @Override

@@ -3,8 +3,9 @@ package io.freshet.metadata.remote;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.metadata.command.CommandReader;
-import io.freshet.metadata.command.CommandWriter;
+import io.freshet.rpc.ErrorCodes;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.Node;
@@ -23,12 +24,12 @@ sealed interface Answer {
     /** Its number on the wire. */
     short status();
 
-    void write(CommandWriter out);
+    void write(WireWriter out);
 
-    static Answer read(short status, CommandReader in) {
+    static Answer read(short status, WireReader in) {
         Answer answer = switch (status) {
             case DONE -> new Done(in.readLong(), in);
-            case FAILED -> new Failed(kind(in.readByte()), in.readString());
+            case FAILED -> new Failed(ErrorCodes.kindOf(in.readByte()), in.readString());
             case REFUSED -> new Refused(in.readShort(), in.readNullableString());
             case NOT_LEADING -> NotLeading.read(in);
             case UNKNOWN_COMMAND -> new UnknownCommand(in.readShort(), in.readString());
@@ -56,14 +57,14 @@ sealed interface Answer {
      * @param offset everything that it wrote lies at or below this offset of the log
      * @param result still encoded
      */
-    record Done(long offset, CommandReader result) implements Answer {
+    record Done(long offset, WireReader result) implements Answer {
         @Override
         public short status() {
             return DONE;
         }
 
         @Override
-        public void write(CommandWriter out) {
+        public void write(WireWriter out) {
             throw new IllegalStateException("Only the command's type can write its result");
         }
     }
@@ -76,8 +77,8 @@ sealed interface Answer {
         }
 
         @Override
-        public void write(CommandWriter out) {
-            out.writeByte(number(kind));
+        public void write(WireWriter out) {
+            out.writeByte(ErrorCodes.codeOf(kind));
             out.writeString(message);
         }
 
@@ -94,7 +95,7 @@ sealed interface Answer {
         }
 
         @Override
-        public void write(CommandWriter out) {
+        public void write(WireWriter out) {
             out.writeShort(code);
             out.writeString(message);
         }
@@ -118,14 +119,14 @@ sealed interface Answer {
         }
 
         @Override
-        public void write(CommandWriter out) {
+        public void write(WireWriter out) {
             out.writeInt(epoch);
             out.writeInt(leader.map(Node::id).orElse(-1));
             out.writeString(leader.map(Node::host).orElse(null));
             out.writeInt(leader.map(Node::port).orElse(-1));
         }
 
-        private static NotLeading read(CommandReader in) {
+        private static NotLeading read(WireReader in) {
             int epoch = in.readInt();
             int id = in.readInt();
             String host = in.readNullableString();
@@ -151,33 +152,9 @@ sealed interface Answer {
         }
 
         @Override
-        public void write(CommandWriter out) {
+        public void write(WireWriter out) {
             out.writeShort(newestVersion);
             out.writeString(message);
         }
-    }
-
-    private static int number(ErrorKind kind) {
-        return switch (kind) {
-            case UNAVAILABLE -> 1;
-            case THROTTLED -> 2;
-            case FENCED -> 3;
-            case INDETERMINATE -> 4;
-            case MISSING -> 5;
-            case INVALID -> 6;
-            case DENIED -> 7;
-            case CORRUPT -> 8;
-            case INTERNAL -> 9;
-        };
-    }
-
-    /** A kind that only a newer version has is a failure that cannot be interpreted. */
-    private static ErrorKind kind(byte number) {
-        for (ErrorKind kind : ErrorKind.values()) {
-            if (number(kind) == number) {
-                return kind;
-            }
-        }
-        return ErrorKind.INTERNAL;
     }
 }

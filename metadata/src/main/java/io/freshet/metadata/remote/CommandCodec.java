@@ -4,9 +4,9 @@ package io.freshet.metadata.remote;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.command.Codec;
-import io.freshet.metadata.command.CommandReader;
 import io.freshet.metadata.command.CommandType;
-import io.freshet.metadata.command.CommandWriter;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -30,7 +30,7 @@ final class CommandCodec {
      * @param clusterId of the cluster that it is meant for
      */
     static <Q> ByteBuffer encode(CommandType<Q, ?> type, short version, String clusterId, Q question) {
-        CommandWriter out = open(COMMAND_MAGIC, type.id(), version);
+        WireWriter out = open(COMMAND_MAGIC, type.id(), version);
         out.writeString(clusterId);
         type.question().write(out, question);
         return seal(out);
@@ -38,14 +38,14 @@ final class CommandCodec {
 
     /** An answer's frame. */
     static ByteBuffer encode(Answer answer) {
-        CommandWriter out = open(ANSWER_MAGIC, answer.status(), (short) 0);
+        WireWriter out = open(ANSWER_MAGIC, answer.status(), (short) 0);
         answer.write(out);
         return seal(out);
     }
 
     /** The frame of the answer to a command that was done: the log offset to wait for, then the result. */
     static <A> ByteBuffer encodeDone(CommandType<?, A> type, short version, long offset, A result) {
-        CommandWriter out = open(ANSWER_MAGIC, Answer.DONE, version);
+        WireWriter out = open(ANSWER_MAGIC, Answer.DONE, version);
         out.writeLong(offset);
         type.answer().write(out, result);
         return seal(out);
@@ -54,7 +54,7 @@ final class CommandCodec {
     /** The head of a command; its body is still to be read by {@link #question}. */
     static Received command(ByteBuffer frame) {
         Opened opened = opened("a metadata command", COMMAND_MAGIC, frame);
-        CommandReader body = new CommandReader("metadata command " + opened.number, opened.version, opened.body);
+        WireReader body = new WireReader("metadata command " + opened.number, opened.version, opened.body);
         return new Received(opened.number, opened.version, body.readString(), body);
     }
 
@@ -65,7 +65,7 @@ final class CommandCodec {
     /** The answer to a command of {@code type}, its result still in bytes if it was done. */
     static Answer answer(String name, ByteBuffer frame) {
         Opened opened = opened("the response to " + name, ANSWER_MAGIC, frame);
-        CommandReader body = new CommandReader("the response to " + name, opened.version, opened.body);
+        WireReader body = new WireReader("the response to " + name, opened.version, opened.body);
         return Answer.read(opened.number, body);
     }
 
@@ -78,12 +78,12 @@ final class CommandCodec {
      *
      * @param body behind the cluster's id
      */
-    record Received(short typeId, short version, String clusterId, CommandReader body) {}
+    record Received(short typeId, short version, String clusterId, WireReader body) {}
 
     private record Opened(short number, short version, ByteBuffer body) {}
 
-    private static CommandWriter open(int magic, short number, short version) {
-        CommandWriter out = new CommandWriter(version);
+    private static WireWriter open(int magic, short number, short version) {
+        WireWriter out = new WireWriter(version);
         out.writeInt(magic);
         out.writeShort(FORMAT_VERSION);
         out.writeShort(number);
@@ -94,7 +94,7 @@ final class CommandCodec {
         return out;
     }
 
-    private static ByteBuffer seal(CommandWriter out) {
+    private static ByteBuffer seal(WireWriter out) {
         out.patchInt(LENGTH_AT, out.position() - HEADER_BYTES);
         out.patchInt(CRC_AT, crcOf(out.written()));
         return out.written();
@@ -132,7 +132,7 @@ final class CommandCodec {
         return new Opened(bytes.getShort(6), bytes.getShort(8), body);
     }
 
-    private static <T> T whole(String what, Codec<T> codec, CommandReader body) {
+    private static <T> T whole(String what, Codec<T> codec, WireReader body) {
         try {
             T value = codec.read(body);
             body.requireEnd();

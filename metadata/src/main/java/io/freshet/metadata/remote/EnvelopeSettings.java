@@ -1,29 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.metadata.remote;
 
+import io.freshet.rpc.ConnectionSettings;
+import io.freshet.rpc.ConnectionSettings.Growing;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.PlaintextChannelBuilder;
+import org.apache.kafka.common.network.Selectable;
 
 /**
  * How a node connects to the others for its commands.
  *
- * @param clientId what the other node's log calls this one
  * @param security makes connections (TLS, SASL); called once for each client, and closed with it
- * @param maxInFlight commands under way on one connection; below what the listener reads ahead
- * @param silenceMs how long a sent command may stay without an answer before its connection is given up
- * @param connectMs how long connecting may take; up to three times as much when it fails again and again
- * @param maxAnswerBytes largest answer that is read
  */
-public record EnvelopeSettings(
-        String clientId,
-        Supplier<ChannelBuilder> security,
-        int maxInFlight,
-        int silenceMs,
-        long connectMs,
-        int maxAnswerBytes) {
+public record EnvelopeSettings(ConnectionSettings connections, Supplier<ChannelBuilder> security) {
+    /** Below the number of requests that the listener reads ahead. */
+    private static final int MAX_IN_FLIGHT = 64;
+
+    private static final int MAX_RESPONSE_BYTES = 100 << 20;
+    private static final int REQUEST_TIMEOUT_MS = 10_000;
+    private static final long IDLE_MS = 600_000;
+    private static final Growing CONNECT_TIMEOUT = new Growing(3_000, 9_000);
+    private static final Growing RECONNECT_BACKOFF = new Growing(20, 500);
+
     /** Without encryption, for the controller listener {@code listenerName}. */
     public static EnvelopeSettings plaintext(int nodeId, String listenerName) {
         return of(nodeId, () -> {
@@ -35,6 +36,16 @@ public record EnvelopeSettings(
 
     /** The usual limits, with connections that {@code security} makes. */
     public static EnvelopeSettings of(int nodeId, Supplier<ChannelBuilder> security) {
-        return new EnvelopeSettings("freshet-commands-" + nodeId, security, 64, 10_000, 3_000, 100 << 20);
+        ConnectionSettings connections = new ConnectionSettings(
+                "freshet-commands-" + nodeId,
+                MAX_IN_FLIGHT,
+                MAX_RESPONSE_BYTES,
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                REQUEST_TIMEOUT_MS,
+                IDLE_MS,
+                CONNECT_TIMEOUT,
+                RECONNECT_BACKOFF,
+                true);
+        return new EnvelopeSettings(connections, security);
     }
 }

@@ -9,13 +9,13 @@ import io.freshet.common.FreshetException;
 import io.freshet.metadata.ClusterController;
 import io.freshet.metadata.command.BrokerCommandTypes;
 import io.freshet.metadata.command.Codec;
-import io.freshet.metadata.command.CommandReader;
 import io.freshet.metadata.command.CommandType;
 import io.freshet.metadata.command.CommandTypes;
 import io.freshet.metadata.command.MirrorWait;
 import io.freshet.metadata.command.StreamCommandTypes;
 import io.freshet.metadata.remote.CommandCodec.Received;
 import io.freshet.metadata.remote.CommandSamples.Sample;
+import io.freshet.rpc.WireReader;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -206,7 +206,7 @@ class CommandCodecTest {
                             out.writeInt(count);
                             out.writeByte(1);
                         },
-                        CommandReader::readInt),
+                        WireReader::readInt),
                 BrokerCommandTypes.ID_RANGE);
         assertThatThrownBy(() -> readCommand(CommandCodec.encode(longer, (short) 0, CLUSTER, 5)))
                 .isInstanceOf(FreshetException.class)

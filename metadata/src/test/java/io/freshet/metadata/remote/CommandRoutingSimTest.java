@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.command.Codec;
-import io.freshet.metadata.command.CommandReader;
 import io.freshet.metadata.command.CommandType;
 import io.freshet.metadata.command.CommandTypes;
-import io.freshet.metadata.command.CommandWriter;
 import io.freshet.metadata.command.MirrorWait;
 import io.freshet.metadata.remote.CommandRouting.Limits;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -47,8 +47,8 @@ class CommandRoutingSimTest {
             900,
             "once",
             MirrorWait.NONE,
-            Codec.of(CommandWriter::writeInt, CommandReader::readInt),
-            Codec.of(CommandWriter::writeInt, CommandReader::readInt));
+            Codec.of(WireWriter::writeInt, WireReader::readInt),
+            Codec.of(WireWriter::writeInt, WireReader::readInt));
     private final CommandType<Integer, Integer> repeatable = once.repeatable();
     private final CommandType<Integer, Integer> urgent = repeatable.notLogged().urgent();
 

@@ -8,13 +8,13 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.metadata.command.Codec;
-import io.freshet.metadata.command.CommandReader;
 import io.freshet.metadata.command.CommandType;
 import io.freshet.metadata.command.CommandTypes;
-import io.freshet.metadata.command.CommandWriter;
 import io.freshet.metadata.command.MirrorWait;
 import io.freshet.metadata.command.StreamCommandTypes;
 import io.freshet.metadata.remote.CommandRouting.Limits;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ class RoutedControllerTest {
     private final ScriptedChannel channel = new ScriptedChannel();
     private final List<Integer> ranHere = new ArrayList<>();
     private final CommandType<Integer, Integer> once = CommandType.of(
-            900, "once", MirrorWait.NONE, Codec.of(CommandWriter::writeInt, CommandReader::readInt), answerCodec());
+            900, "once", MirrorWait.NONE, Codec.of(WireWriter::writeInt, WireReader::readInt), answerCodec());
     private final CommandType<Integer, Integer> repeatable = once.repeatable();
     private final CommandType<Integer, Integer> urgent = repeatable.notLogged().urgent();
     private final RoutedController controller = new RoutedController(
@@ -67,7 +67,7 @@ class RoutedControllerTest {
     }
 
     private static Codec<Integer> answerCodec() {
-        return Codec.of(CommandWriter::writeInt, CommandReader::readInt);
+        return Codec.of(WireWriter::writeInt, WireReader::readInt);
     }
 
     @Test
@@ -371,7 +371,7 @@ class RoutedControllerTest {
                                 out.writeString("more");
                             }
                         },
-                        CommandReader::readInt),
+                        WireReader::readInt),
                 answerCodec(),
                 asked -> false,
                 true,
@@ -432,7 +432,7 @@ class RoutedControllerTest {
                 901,
                 "large",
                 MirrorWait.NONE,
-                Codec.of(CommandWriter::writeString, CommandReader::readString),
+                Codec.of(WireWriter::writeString, WireReader::readString),
                 answerCodec());
         assertThat(failure(controller.submit(large, "x".repeat(1_000))).kind()).isEqualTo(ErrorKind.INVALID);
         List<CompletableFuture<Integer>> calls = new ArrayList<>();

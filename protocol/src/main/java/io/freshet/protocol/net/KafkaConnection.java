@@ -492,7 +492,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private void refuse(String reason, String detail) {
         parts.metrics().error(reason);
-        parts.log().warn("Closing connection " + id + " (" + reason + "): " + detail);
+        parts.warn("Closing connection " + id + " (" + reason + "): " + detail);
         close();
     }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.freshet.common.Localhost;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.LogLimiter;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.Threads;
 import io.freshet.protocol.ConnectedClient;
@@ -129,7 +130,7 @@ public final class NettyKafkaServer implements KafkaServer {
         ConnectionCounts counts =
                 new ConnectionCounts(new ConnectionLimits(limits.maxConnections(), limits.maxConnectionsPerIp()));
         NetworkMetrics metrics = new NetworkMetrics(meters, counts, memory, clock);
-        RateLimitedLog log = new RateLimitedLog(LOG, clock);
+        LogLimiter warnings = new LogLimiter(Duration.ofSeconds(1));
         ExecutorService handshakes =
                 Threads.pool("freshet-handshakes", Runtime.getRuntime().availableProcessors(), HANDSHAKES_WAITING);
         NettyKafkaServer server = new NettyKafkaServer(
@@ -144,7 +145,7 @@ public final class NettyKafkaServer implements KafkaServer {
                         new FailedLogins(),
                         metrics,
                         clock,
-                        log,
+                        warnings,
                         handshakes),
                 handshakes);
         try {
@@ -315,9 +316,7 @@ public final class NettyKafkaServer implements KafkaServer {
 
         private void refuse(Channel channel, String error, String limit) {
             parts.metrics().error(error);
-            parts.log()
-                    .warn("Rejected connection from " + channel.remoteAddress() + ": reached the limit set by "
-                            + limit);
+            parts.warn("Rejected connection from " + channel.remoteAddress() + ": reached the limit set by " + limit);
             channel.close();
         }
 

@@ -214,9 +214,8 @@ final class SaslLogin {
         isBusy = true;
         parts.metrics().error("login");
         parts.metrics().login(identity == null ? LoginOutcome.REFUSED : LoginOutcome.RENEWAL_REFUSED);
-        parts.log()
-                .warn("Failed authentication with " + request.clientAddress() + " on listener " + request.listenerName()
-                        + ": " + why);
+        parts.warn("Failed authentication with " + request.clientAddress() + " on listener " + request.listenerName()
+                + ": " + why);
         long delayMs = parts.failedLogins()
                 .delayMs(
                         request.clientAddress(),

@@ -2,10 +2,13 @@
 package io.freshet.protocol.net;
 
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.LogLimiter;
 import io.freshet.protocol.EnabledApis;
 import io.freshet.protocol.KafkaServerConfig;
 import io.freshet.protocol.RequestHandler;
 import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What all connections of one server share.
@@ -23,5 +26,15 @@ record ServerParts(
         FailedLogins failedLogins,
         NetworkMetrics metrics,
         Clock clock,
-        RateLimitedLog log,
-        Executor handshakes) {}
+        LogLimiter warnings,
+        Executor handshakes) {
+    private static final Logger LOG = LoggerFactory.getLogger(NettyKafkaServer.class);
+
+    /** Rate-limited, because any client can cause these warnings. */
+    void warn(String message) {
+        if (warnings.tryAcquire(clock.nanoTime())) {
+            long suppressed = warnings.takeSuppressed();
+            LOG.warn("{}{}", message, suppressed == 0 ? "" : " (" + suppressed + " similar messages suppressed)");
+        }
+    }
+}

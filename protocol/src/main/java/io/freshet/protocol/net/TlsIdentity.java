@@ -59,9 +59,8 @@ final class TlsIdentity extends ChannelInboundHandlerAdapter {
         parts.metrics().error("tls");
         if (!(cause instanceof ClosedChannelException)) {
             Peer client = peer.get();
-            parts.log()
-                    .warn("TLS handshake with " + client.address() + " on listener " + client.listenerName()
-                            + " failed: " + explain(cause));
+            parts.warn("TLS handshake with " + client.address() + " on listener " + client.listenerName() + " failed: "
+                    + explain(cause));
         }
     }
 

@@ -338,6 +338,7 @@ final class BrokerWiring {
                         kafka.retentionGuards(),
                         kafka.recordPolicies(),
                         kafka.topicControllers(),
+                        kafka.produce()::install,
                         kafka::routeWrites,
                         kafka::routeFetches,
                         kafka::useShareStarts),

@@ -101,6 +101,7 @@ final class KafkaWiring {
 
     private final RecordPolicies recordPolicies = new RecordPolicies();
     private volatile @Nullable WriteRouter writeRouter;
+    private @Nullable ProduceHandler produce;
     private @Nullable FetchHandler fetches;
     private @Nullable ShareWiring shares;
     private @Nullable GroupCoordinator groupCoordinator;
@@ -133,7 +134,10 @@ final class KafkaWiring {
         return retentionGuards;
     }
 
-    /** Policies must be added before clients are accepted. */
+    ProduceHandler produce() {
+        return Objects.requireNonNull(produce);
+    }
+
     void routeWrites(WriteRouter installed) {
         writeRouter = installed;
     }
@@ -150,6 +154,7 @@ final class KafkaWiring {
         return Objects.requireNonNull(topicControllers);
     }
 
+    /** Policies must be added before clients are accepted. */
     RecordPolicies recordPolicies() {
         return recordPolicies;
     }
@@ -320,7 +325,7 @@ final class KafkaWiring {
             StreamStorage streams,
             TransactionVerifier verifier,
             TransactionSettings transactions) {
-        ProduceHandler produce = new ProduceHandler(
+        produce = new ProduceHandler(
                 new AppendTargets(
                         new LedPartitions<>(partitions::log, led.image(), led.mayServe(), led.mayServeWithoutLease()),
                         partitions::isArriving,

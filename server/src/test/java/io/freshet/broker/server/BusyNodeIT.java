@@ -11,11 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Heartbeats over real connections, while the threads that do other work are blocked. */
+@Tag("slow")
+@Tag("cluster")
 class BusyNodeIT {
     private static final int BROKER_ID = 10;
     private static final Duration SESSION = Duration.ofSeconds(4);

@@ -26,6 +26,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.VoterNotFoundException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,6 +120,8 @@ class ControllerMembershipIT {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("cluster")
     void aNodeJoinsVotesAndIsNeededThenLeaves() throws Exception {
         start(1, Map.of());
         Set<Integer> done = commit(1, 10);
@@ -143,6 +146,8 @@ class ControllerMembershipIT {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("cluster")
     void aFollowerFarBehindLoadsASnapshot() {
         start(
                 3,

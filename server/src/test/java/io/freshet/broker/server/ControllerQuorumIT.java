@@ -11,10 +11,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several voters in one process, over sockets. */
+@Tag("slow")
+@Tag("cluster")
 class ControllerQuorumIT {
     @TempDir
     Path directory;

@@ -29,11 +29,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.metadata.TopicRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the mirror promises while its node lives, and when it lives no more. */
+@Tag("slow")
+@Tag("cluster")
 class MetadataMirrorTest extends MirroredNodes {
     /** The bucket is cut off in the midst of commands; whatever was answered before must be there after a restore. */
     @ParameterizedTest

@@ -19,9 +19,12 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Directories that come from a bucket, and those that must not be used with it. */
+@Tag("slow")
+@Tag("cluster")
 class MirrorRestoreTest extends MirroredNodes {
     @Test
     void restoresEverythingIntoAnEmptyDirectory() {

@@ -14,10 +14,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands of controllers and of a broker, over sockets, to whoever leads. */
+@Tag("slow")
+@Tag("cluster")
 class RoutedCommandsIT {
     @TempDir
     Path directory;

@@ -6,12 +6,15 @@ import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.StressOptions;
 import org.jetbrains.lincheck.datastructures.Validate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A block is read, and evicted once, by threads that know nothing of each other: in every interleaving its memory is freed once,
  * after the last reader.
  */
+@Tag("slow")
+@Tag("storage")
 public class BlockReferencesLincheckTest {
     private volatile int freed;
     private final CachedBlock block = new CachedBlock(ByteBuffer.allocate(1), 4096, this::countFreed, () -> {});

@@ -39,6 +39,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,8 @@ import org.junit.jupiter.api.io.TempDir;
  * collection, and the growth of direct memory, which is the file store's threads'. The collector rounds buffers of more than half
  * a region up to whole regions; that is not counted.
  */
+@Tag("slow")
+@Tag("storage")
 class CompactionMemoryTest {
     private static final long MIB = 1 << 20;
     private static final int OBJECTS = 32;

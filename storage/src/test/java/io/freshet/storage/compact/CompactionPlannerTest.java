@@ -8,6 +8,7 @@ import io.freshet.common.stream.StreamSegment;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,8 @@ class CompactionPlannerTest {
 
     @ParameterizedTest(name = "{0} partitions")
     @CsvSource({"1, 500, 0", "4, 500, 1", "64, 1000, 2", "1000, 2200, 2", "5000, 200, 1"})
+    @Tag("slow")
+    @Tag("storage")
     void smallSegmentsLevelOffAndBytesAreRewrittenOncePerLevel(int partitions, int uploads, int maxRewrites) {
         PlannedBroker broker = new PlannedBroker(partitions);
         long mean = UPLOAD_BYTES / partitions;
@@ -42,6 +45,8 @@ class CompactionPlannerTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("storage")
     void unevenAndBurstyPartitionsLeaveFewSegmentsAndLittleDeadSpace() {
         PlannedBroker broker = new PlannedBroker(200);
 

@@ -28,6 +28,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReclaimTest {
@@ -274,6 +275,8 @@ class ReclaimTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("storage")
     void sweepsMoreOrphansThanOneListingHolds() {
         String known = uploadOne();
         for (int id = 100_000; id < 102_500; id++) {

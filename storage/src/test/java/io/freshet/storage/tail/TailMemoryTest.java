@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares what the budget is charged with what the process really uses. */
@@ -35,6 +36,8 @@ class TailMemoryTest {
 
     /** The number is 10 million with {@code -Dfreshet.tail.batches=10000000}. */
     @Test
+    @Tag("slow")
+    @Tag("storage")
     void millionsOfSmallBatchesStayInsideTheBudget() {
         int count = Integer.getInteger("freshet.tail.batches", 1_000_000);
         Tails tails = new Tails(32 * MIB, 100);

@@ -2,26 +2,23 @@
 package io.freshet.table.lineage;
 
 import io.freshet.common.runtime.Clock;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import io.freshet.common.runtime.LogLimiter;
+import java.time.Duration;
 import org.slf4j.Logger;
 
 /** Rate-limits the warnings about one subject. Thread-safe. */
 final class Warnings {
-    private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
-
     private final Logger log;
     private final Clock clock;
-    private @Nullable Long warnedNanos;
+    private final LogLimiter limiter = new LogLimiter(Duration.ofMinutes(10));
 
     Warnings(Logger log, Clock clock) {
         this.log = log;
         this.clock = clock;
     }
 
-    synchronized void warn(String message) {
-        if (warnedNanos == null || clock.nanoTime() - warnedNanos >= INTERVAL_NANOS) {
-            warnedNanos = clock.nanoTime();
+    void warn(String message) {
+        if (limiter.tryAcquire(clock.nanoTime())) {
             log.warn("{}. This warning is logged at most every 10 minutes", message);
         } else {
             log.debug("{}", message);

@@ -33,6 +33,7 @@ import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,6 +43,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * engine or publisher, at any access to a file or the catalog. {@code -Dfreshet.index.seeds} runs more seeds.
  */
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
+@Tag("tables")
 class KeyIndexModelTest {
     private static final int KEYS = 12;
     private static final int ROUNDS = 10;

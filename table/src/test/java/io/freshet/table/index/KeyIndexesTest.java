@@ -41,6 +41,7 @@ import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.util.ContentFileUtil;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@link KeyIndexModelTest} does not check: the written files, errors, and the directories of indexes. */
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
+@Tag("tables")
 class KeyIndexesTest {
     @TempDir
     Path directory;

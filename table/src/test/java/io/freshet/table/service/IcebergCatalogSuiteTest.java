@@ -13,12 +13,15 @@ import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.rest.RESTCatalog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Iceberg's own tests for catalogs, run with its REST client against the built-in catalog. A test that does not apply is overridden without
  * {@code @Test}, because CI fails on skipped tests.
  */
+@Tag("slow")
+@Tag("tables")
 class IcebergCatalogSuiteTest extends CatalogTests<RESTCatalog> {
     /** What the suite expects every catalog to be configured with. */
     private static final Map<String, String> TABLE_PROPERTIES = Map.of(

@@ -3,7 +3,6 @@ package io.freshet.tests.sim;
 
 import io.freshet.tests.sim.quorum.QuorumSabotage;
 import io.freshet.tests.sim.quorum.QuorumSimulation;
-import io.freshet.tests.sim.registry.RegistrySimulation;
 import io.freshet.tests.sim.whole.MistakeKind;
 import io.freshet.tests.sim.whole.WholeSimulation;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.logging.LogManager;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +31,9 @@ public final class SimMain {
         Options options = Options.parse(arguments);
         if (options == null) {
             System.err.println("Usage: freshet-sim [--seeds N] [--minutes M] [--threads T] [--first S]"
-                    + " [--kind storage|express|quorum|whole|operator|zones|whole-express|zones-express|registry|all]"
+                    + " [--kind "
+                    + String.join(
+                            "|", allKinds(null).stream().map(SimKind::name).toList()) + "|all]"
                     + " [--mistake M] | --seed S [--kind ...] [--quiet]\nMistakes: "
                     + List.of(MistakeKind.values()));
             System.exit(2);
@@ -43,41 +43,26 @@ public final class SimMain {
         System.exit(options.isReplay ? replay(options) : runMany(options));
     }
 
-    /** What is simulated. */
-    private enum Kind {
-        STORAGE,
-        EXPRESS,
-        QUORUM,
-        WHOLE,
-        OPERATOR,
-        ZONES,
-        WHOLE_EXPRESS,
-        ZONES_EXPRESS,
-        REGISTRY;
-
-        /** @param mistake what operators do wrong; null if the seed is to say so */
-        Outcome run(long seed, @Nullable MistakeKind mistake, StatePool states, @Nullable Consumer<String> trace) {
-            return switch (this) {
-                case STORAGE -> Simulation.run(seed, Sabotage.NONE, states, trace);
-                case EXPRESS -> Simulation.runOnBuckets(seed, Sabotage.NONE, states, trace);
-                case QUORUM -> QuorumSimulation.run(seed, QuorumSabotage.NONE, states, trace);
-                case WHOLE -> WholeSimulation.run(seed, QuorumSabotage.NONE, Sabotage.NONE, states, trace);
-                case OPERATOR ->
-                    WholeSimulation.runWithMistake(
-                            seed, mistake == null ? MistakeKind.of(seed) : mistake, states, trace);
-                case ZONES -> WholeSimulation.runWithZones(seed, states, trace);
-                case WHOLE_EXPRESS -> WholeSimulation.runOnBuckets(seed, false, states, trace);
-                case ZONES_EXPRESS -> WholeSimulation.runOnBuckets(seed, true, states, trace);
-                case REGISTRY -> RegistrySimulation.run(seed, states, trace);
-            };
-        }
-
-        /** {@code all} means one after the other, with the same seed. */
-        static List<Kind> parse(String name) {
-            return name.equals("all")
-                    ? List.of(values())
-                    : List.of(valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_')));
-        }
+    /** All simulations. If {@code mistake} is null, the seed selects the operator's mistake. */
+    private static List<SimKind> allKinds(@Nullable MistakeKind mistake) {
+        List<SimKind> kinds = new ArrayList<>();
+        kinds.add(new SimKind("storage", (seed, states, trace) -> Simulation.run(seed, Sabotage.NONE, states, trace)));
+        kinds.add(new SimKind(
+                "express", (seed, states, trace) -> Simulation.runOnBuckets(seed, Sabotage.NONE, states, trace)));
+        kinds.add(new SimKind(
+                "quorum", (seed, states, trace) -> QuorumSimulation.run(seed, QuorumSabotage.NONE, states, trace)));
+        kinds.add(new SimKind(
+                "whole",
+                (seed, states, trace) -> WholeSimulation.run(seed, QuorumSabotage.NONE, Sabotage.NONE, states, trace)));
+        kinds.add(new SimKind(
+                "operator",
+                (seed, states, trace) -> WholeSimulation.runWithMistake(
+                        seed, mistake == null ? MistakeKind.of(seed) : mistake, states, trace)));
+        kinds.add(new SimKind("whole-express", WholeSimulation::runOnBuckets));
+        // Qualified names keep each feature on one line.
+        kinds.addAll(io.freshet.tests.sim.whole.ZoneSimulation.kinds());
+        kinds.add(new SimKind("registry", io.freshet.tests.sim.registry.RegistrySimulation::run));
+        return kinds;
     }
 
     private static final class Options {
@@ -87,7 +72,7 @@ public final class SimMain {
         private long first = System.currentTimeMillis() * 1_000_003L;
         private boolean isReplay;
         private boolean isQuiet;
-        private List<Kind> kinds = List.of(Kind.STORAGE);
+        private String kind = "storage";
         private @Nullable MistakeKind mistake;
 
         static @Nullable Options parse(String[] arguments) {
@@ -111,10 +96,11 @@ public final class SimMain {
                             hasMinutes = true;
                         }
                         case "--threads" -> options.threads = Integer.parseInt(value);
-                        case "--kind" -> options.kinds = Kind.parse(value);
+                        case "--kind" ->
+                            options.kind = value.toLowerCase(Locale.ROOT).replace('_', '-');
                         case "--mistake" -> {
                             options.mistake = MistakeKind.valueOf(value.toUpperCase(Locale.ROOT));
-                            options.kinds = List.of(Kind.OPERATOR);
+                            options.kind = "operator";
                         }
                         case "--first" -> options.first = Long.parseLong(value);
                         case "--seed" -> {
@@ -132,7 +118,13 @@ public final class SimMain {
             if (options.seeds != Long.MAX_VALUE && !hasMinutes) {
                 options.minutes = 1e9;
             }
-            return options;
+            return options.kinds().isEmpty() ? null : options;
+        }
+
+        List<SimKind> kinds() {
+            return allKinds(mistake).stream()
+                    .filter(each -> kind.equals("all") || kind.equals(each.name()))
+                    .toList();
         }
     }
 
@@ -140,9 +132,8 @@ public final class SimMain {
         PrintStream out = System.out;
         try (StatePool states = new StatePool(directory())) {
             boolean isFine = true;
-            for (Kind kind : options.kinds) {
-                Outcome outcome =
-                        kind.run(options.first, options.mistake, states, options.isQuiet ? null : out::println);
+            for (SimKind kind : options.kinds()) {
+                Outcome outcome = kind.runner().run(options.first, states, options.isQuiet ? null : out::println);
                 print(out, kind, outcome);
                 isFine &= outcome.violation() == null;
             }
@@ -150,10 +141,10 @@ public final class SimMain {
         }
     }
 
-    private static void print(PrintStream out, Kind kind, Outcome outcome) {
+    private static void print(PrintStream out, SimKind kind, Outcome outcome) {
         out.printf(
                 "%s seed %d: %s; %d events, %d batches acknowledged, %d consumed, trace %016x%n",
-                kind.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                kind.name(),
                 outcome.seed(),
                 outcome.violation() == null ? "fine" : "VIOLATED: " + outcome.violation(),
                 outcome.events(),
@@ -190,8 +181,8 @@ public final class SimMain {
                 if (index >= options.seeds) {
                     return;
                 }
-                for (Kind kind : options.kinds) {
-                    totals.add(kind, kind.run(options.first + index, options.mistake, states, null));
+                for (SimKind kind : options.kinds()) {
+                    totals.add(kind, kind.runner().run(options.first + index, states, null));
                 }
             }
         } catch (IOException e) {
@@ -215,7 +206,7 @@ public final class SimMain {
         private long acknowledged;
         private long nextReportMs = System.currentTimeMillis() + REPORT_MS;
 
-        synchronized void add(Kind kind, Outcome outcome) {
+        synchronized void add(SimKind kind, Outcome outcome) {
             runs++;
             events += outcome.events();
             acknowledged += outcome.acknowledged();

@@ -4,6 +4,7 @@ package io.freshet.tests.badinput;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.tests.RunsAlone;
+import io.freshet.tests.Slow;
 import io.freshet.tests.badinput.AnnouncingCrowd.Manners;
 import io.netty.util.internal.PlatformDependent;
 import java.io.File;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Bytes that no honest client sends: the server answers or disconnects, stays up, and keeps nothing. */
 @RunsAlone
+@Slow.Security
 class BadInputIT {
     private static final int REQUESTS = Integer.getInteger("fuzz.requests", 8_000);
     private static final int CLIENTS = 6;

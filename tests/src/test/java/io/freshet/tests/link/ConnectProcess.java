@@ -4,6 +4,7 @@ package io.freshet.tests.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.tests.MavenJars;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

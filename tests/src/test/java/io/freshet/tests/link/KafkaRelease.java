@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.link;
 
+import io.freshet.tests.MavenJars;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -7,7 +7,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.freshet.tests.Command;
-import io.freshet.tests.link.MavenJars;
+import io.freshet.tests.MavenJars;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;

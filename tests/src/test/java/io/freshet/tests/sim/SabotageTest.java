@@ -13,6 +13,7 @@ import io.freshet.metadata.record.ReplaceSegmentsRecord;
 import io.freshet.metadata.record.ReplaceSegmentsRecord.RemovedSegment;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.PieceSource;
+import io.freshet.tests.Slow;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.WriteAheadLog;
 import java.lang.reflect.InvocationTargetException;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Breaks the product on purpose, one thing at a time, and counts the seeds until the simulator has seen it. */
 @Simulated
+@Slow.Simulation
+@Slow.Storage
 class SabotageTest {
     private static final int MAX_SEEDS = 400;
 

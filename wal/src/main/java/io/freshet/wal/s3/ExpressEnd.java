@@ -91,9 +91,10 @@ final class ExpressEnd {
     }
 
     private CompletableFuture<Long> fenceFrom(long fromSlot) {
-        long hole = slots.firstHole(fromSlot);
-        return wasAcknowledged(hole)
-                .thenCompose(wasAcknowledged -> wasAcknowledged
+        WalExtent extent = WalExtent.find(fromSlot, slots::hasData);
+        long hole = extent.endSlot();
+        return hasGap(extent)
+                .thenCompose(hasGap -> hasGap
                         ? slots.fetch(hole).thenCompose(found -> fenceFrom(hole))
                         : fence(hole)
                                 .thenCompose(isEnd ->
@@ -107,16 +108,16 @@ final class ExpressEnd {
     }
 
     /** Each slot records how far its owner had acknowledged, so the last one can show that a store has lost the hole. */
-    private CompletableFuture<Boolean> wasAcknowledged(long hole) {
+    private CompletableFuture<Boolean> hasGap(WalExtent extent) {
         long last = slots.lastSlot();
-        if (last < hole) {
+        if (last < extent.endSlot()) {
             return CompletableFuture.completedFuture(false);
         }
         return slots.fetch(last)
-                .thenApply(copy -> copy.content().acknowledgedSlots() > hole)
+                .thenApply(copy -> extent.withLaterSlot(copy.content()).hasGap())
                 .exceptionallyCompose(
                         error -> FreshetException.of(error).kind() == ErrorKind.CORRUPT && slots.lastSlot() < last
-                                ? wasAcknowledged(hole)
+                                ? hasGap(extent)
                                 : CompletableFuture.failedFuture(error));
     }
 

@@ -63,13 +63,8 @@ final class ExpressSlots implements SlotSource {
         return size;
     }
 
-    /** The first slot from {@code fromSlot} on of which no data is known. */
-    long firstHole(long fromSlot) {
-        long slot = fromSlot;
-        while (sizeOf(slot) > 0) {
-            slot++;
-        }
-        return slot;
+    boolean hasData(long slot) {
+        return sizeOf(slot) > 0;
     }
 
     /** The last slot of which data is known, or -1. */

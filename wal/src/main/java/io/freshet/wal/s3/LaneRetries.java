@@ -6,6 +6,7 @@ import io.freshet.common.runtime.Backoff;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.runtime.SerialTasks;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

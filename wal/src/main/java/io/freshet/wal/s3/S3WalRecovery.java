@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.s3.SlotReads.Content;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <i>f</i> counts; slot <i>f</i> and all behind it can never be acknowledged, since the owner's put of <i>f</i> is refused however
  * late it arrives. If a slot that was empty turns out to exist when the fence is put, it came first: it counts, and the next empty
  * one is tried. The first fence in slot order is the end, whoever laid it, so that two recoverers, or one after a crash, agree.
- * How a slot that was lost is told from the end stands at {@link WalEnd}. {@link ExpressEnd} has the argument for an express WAL.
+ * {@link WalExtent} distinguishes a lost slot from the end. {@link ExpressEnd} has the argument for an express WAL.
  */
 public final class S3WalRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(S3WalRecovery.class);

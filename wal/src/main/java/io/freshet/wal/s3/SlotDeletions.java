@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
+import io.freshet.common.runtime.SerialTasks;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.DeleteOutcome;
 import io.freshet.wal.s3.SlotFormat.SlotKey;

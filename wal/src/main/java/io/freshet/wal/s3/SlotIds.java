@@ -4,6 +4,7 @@ package io.freshet.wal.s3;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
+import io.freshet.common.runtime.SerialTasks;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -4,6 +4,7 @@ package io.freshet.wal.s3;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.wal.WalEntry;
 import io.freshet.wal.s3.SlotFormat.SlotKey;

@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalState;
 import io.freshet.wal.WriteAheadLog.RecoveryVisitor;
 import io.freshet.wal.s3.SlotFormat.SlotContent;

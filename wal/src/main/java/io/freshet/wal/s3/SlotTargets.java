@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.wal.s3;
 
+import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalStore;
 import io.freshet.objectstore.ObjectStore;

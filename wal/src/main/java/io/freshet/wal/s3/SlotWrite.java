@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;

@@ -3,6 +3,7 @@ package io.freshet.wal.s3;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
@@ -18,12 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the end of a WAL that nobody has sealed: its first fence, which is laid into the first empty slot if there is none.
- *
- * <p>Slots may lie behind an empty one because the owner had several on their way. But if the owner had acknowledged the empty slot,
- * the bucket has lost it, and a fence there would cut off acknowledged records. Each slot notes how far its owner had
- * acknowledged when it was laid out, so the last one knows best; where nothing is noted, a thousand slots behind the hole tell the same.
- * A fence behind it does too: whoever laid it had found all slots below. Then nothing is written, and the recovery fails. Used by tasks only.
+ * Ends an unsealed S3 WAL at its first fence, which is written into the first empty slot if there is none. If {@link WalExtent} finds
+ * that slot to be a gap, nothing is written and the recovery fails. Used by tasks only.
  */
 final class WalEnd {
     private static final Logger LOG = LoggerFactory.getLogger(WalEnd.class);
@@ -75,14 +72,13 @@ final class WalEnd {
     private CompletableFuture<Long> find(WalState wal, NavigableMap<Long, Long> slots, long fromSlot) {
         SlotKey first = new SlotKey(wal.brokerId(), wal.brokerEpoch(), fromSlot);
         long fenceBytes = format.fence(new SlotName(first, writerId, 0)).sizeBytes();
-        long slot = fromSlot;
-        for (Long size = slots.get(slot); size != null; size = slots.get(slot)) {
-            if (size <= fenceBytes) {
-                return unlessFence(wal, slots, slot, size);
-            }
-            slot++;
+        WalExtent extent = WalExtent.find(fromSlot, number -> slots.getOrDefault(number, 0L) > fenceBytes);
+        long slot = extent.endSlot();
+        Long size = slots.get(slot);
+        if (size != null) {
+            return unlessFence(wal, slots, slot, size);
         }
-        return slots.higherKey(slot) == null ? fence(wal, slots, slot) : unlessLost(wal, slots, slot);
+        return slots.higherKey(slot) == null ? fence(wal, slots, slot) : unlessLost(wal, slots, extent);
     }
 
     private CompletableFuture<Long> unlessFence(
@@ -96,8 +92,9 @@ final class WalEnd {
         return new SlotReads(source, format, tasks, 1).content(wal, slot, sizeBytes);
     }
 
-    /** Others lie behind {@code hole}. A listing is no snapshot: it may have passed the place before the slot came. */
-    private CompletableFuture<Long> unlessLost(WalState wal, NavigableMap<Long, Long> slots, long hole) {
+    /** A listing is not a snapshot, so it can miss a slot and show later ones. The last slot has the most recent evidence. */
+    private CompletableFuture<Long> unlessLost(WalState wal, NavigableMap<Long, Long> slots, WalExtent extent) {
+        long hole = extent.endSlot();
         return retries.<Optional<ObjectStat>>repeat(TRIES, () -> store.stat(key(wal, hole)))
                 .thenCompose(stat -> {
                     if (stat.isPresent()) {
@@ -106,14 +103,11 @@ final class WalEnd {
                     }
                     Map.Entry<Long, Long> last = slots.lastEntry();
                     return content(wal, last.getKey(), last.getValue())
-                            .thenCompose(content -> wasAcknowledged(hole, last.getKey(), content)
-                                    ? CompletableFuture.failedFuture(lost(wal, slots, hole))
-                                    : fence(wal, slots, hole));
+                            .thenCompose(
+                                    content -> extent.withLaterSlot(content).hasGap()
+                                            ? CompletableFuture.failedFuture(lost(wal, slots, hole))
+                                            : fence(wal, slots, hole));
                 });
-    }
-
-    private static boolean wasAcknowledged(long hole, long last, SlotContent content) {
-        return content.isFence() || content.acknowledgedSlots() > hole || last - hole >= S3WalConfig.Flight.MOST_SLOTS;
     }
 
     private FreshetException lost(WalState wal, NavigableMap<Long, Long> slots, long hole) {

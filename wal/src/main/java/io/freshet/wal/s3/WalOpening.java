@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.runtime.RetryLoop;
+import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;

@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.RetryLoop;
 import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.runtime.SerialTasks;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.micrometer.core.instrument.Counter;

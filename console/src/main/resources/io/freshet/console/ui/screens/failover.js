@@ -17,18 +17,42 @@ function Forecast({ forecast }) {
   const lost = forecast.lost.length === 1 ? `broker ${forecast.lost[0]}` : `brokers ${forecast.lost.join(", ")}`;
   const taken = Object.entries(forecast.taken);
   return html`
-    ${forecast.voters > 0 && !forecast.keepsQuorum && html`<p class="notice bad"><strong>The metadata quorum would be lost:</strong> ${forecast.votersLeft} of ${forecast.voters} voters would remain, and no partition can fail over until a majority is available again. To add voters, see docs/operations/cluster.md.</p>`}
-    ${forecast.waiting > 0 && html`<p class="notice bad"><strong>${plural(forecast.waiting, "partition")} would wait for ${lost}</strong> because the most recent records are stored only in the block WAL. No data is lost as long as the WAL volume is intact. With the S3 WAL or the express WAL, other brokers can take over immediately. See docs/operations/failures.md. Affected topics: ${forecast.waitingTopics.slice(0, 12).join(", ")}${forecast.waitingTopics.length > 12 ? " …" : ""}</p>`}
+    ${
+      forecast.voters > 0 &&
+      !forecast.keepsQuorum &&
+      html`<p class="notice bad"><strong>The metadata quorum would be lost:</strong> ${forecast.votersLeft} of ${forecast.voters} voters would remain, and no partition can fail over until a majority is available again. To add voters, see docs/operations/cluster.md.</p>`
+    }
+    ${
+      forecast.waiting > 0 &&
+      html`<p class="notice bad"><strong>${plural(forecast.waiting, "partition")} would wait for ${lost}</strong> because the most recent records are stored only in the block WAL. No data is lost as long as the WAL volume is intact. With the S3 WAL or the express WAL, other brokers can take over immediately. See docs/operations/failures.md. Affected topics: ${forecast.waitingTopics.slice(0, 12).join(", ")}${forecast.waitingTopics.length > 12 ? " …" : ""}</p>`
+    }
     ${forecast.waiting === 0 && forecast.keepsQuorum && html`<p class="notice good">All partitions would fail over to other brokers.</p>`}
-    ${forecast.hasExpress && html`<p class="notice note">A failover needs two of the three express WAL stores, unless the broker withdrew them before it failed. If a store is lost too, as in a zone failure, the takeover takes another ${duration(forecast.sessionMs)}.</p>`}
+    ${
+      forecast.hasExpress &&
+      html`<p class="notice note">A failover needs two of the three express WAL stores, unless the broker withdrew them before it failed. If a store is lost too, as in a zone failure, the takeover takes another ${duration(forecast.sessionMs)}.</p>`
+    }
     <${Facts} facts=${[
       ["Partitions led", count(forecast.partitions)],
-      ["Would fail over", count(forecast.partitions - forecast.waiting), taken.map(([id, number]) => `${count(number)} to broker ${id}`).join(", ")],
-      ["Broker session timeout", duration(forecast.sessionMs), "the minimum time without a leader if a broker becomes unreachable"],
+      [
+        "Would fail over",
+        count(forecast.partitions - forecast.waiting),
+        taken.map(([id, number]) => `${count(number)} to broker ${id}`).join(", "),
+      ],
+      [
+        "Broker session timeout",
+        duration(forecast.sessionMs),
+        "the minimum time without a leader if a broker becomes unreachable",
+      ],
       ["Remaining voters", `${forecast.votersLeft} of ${forecast.voters}`],
     ]} />
-    ${forecast.moves.length > 0 && html`<h2>New leaders</h2><${Rows} columns=${MOVES} rows=${forecast.moves} label="New leaders" />
-      ${forecast.partitions - forecast.waiting > forecast.moves.length && html`<p class="quiet">Showing the first ${forecast.moves.length} partitions.</p>`}`}
+    ${
+      forecast.moves.length > 0 &&
+      html`<h2>New leaders</h2><${Rows} columns=${MOVES} rows=${forecast.moves} label="New leaders" />
+      ${
+        forecast.partitions - forecast.waiting > forecast.moves.length &&
+        html`<p class="quiet">Showing the first ${forecast.moves.length} partitions.</p>`
+      }`
+    }
   `;
 }
 

@@ -10,14 +10,19 @@ export function trend({ records, growth }) {
   if (records === 0) return html`<${State} kind="good">up to date<//>`;
   if (growth === null) return html`<span class="quiet">measuring</span>`;
   if (growth > 0.5) return html`<${State} kind="bad">↗ lag growing by ${count(growth)}/s<//>`;
-  if (growth < -0.5) return html`<${State} kind="good">↘ catches up in about ${duration((records / -growth) * 1000)}<//>`;
+  if (growth < -0.5)
+    return html`<${State} kind="good">↘ catches up in about ${duration((records / -growth) * 1000)}<//>`;
   return html`<${State} kind="note">→ lag steady<//>`;
 }
 
 const late = (ms) => (ms < 0 ? "unknown" : ms === 0 ? "–" : duration(ms));
 
 export const GROUPS = [
-  { name: "Group", sort: "name", cell: (row) => html`<a href=${to("groups", row.group)}>${row.group === "" ? "(empty group ID)" : row.group}</a>` },
+  {
+    name: "Group",
+    sort: "name",
+    cell: (row) => html`<a href=${to("groups", row.group)}>${row.group === "" ? "(empty group ID)" : row.group}</a>`,
+  },
   { name: "State", sort: "state", cell: (row) => row.state },
   { name: "Members", sort: "members", isNumber: true, cell: (row) => (row.members < 0 ? "–" : count(row.members)) },
   { name: "Lag", sort: "lag", isNumber: true, cell: (row) => count(row.records) },
@@ -50,7 +55,8 @@ const PARTITIONS = [
 export function Group({ name }) {
   const from = useData(`groups/${encodeURIComponent(name)}`, 5);
   const at = server();
-  const reset = (how) => `bin/kafka-consumer-groups.sh --bootstrap-server ${at} --group ${shell(name)} --all-topics --reset-offsets ${how}`;
+  const reset = (how) =>
+    `bin/kafka-consumer-groups.sh --bootstrap-server ${at} --group ${shell(name)} --all-topics --reset-offsets ${how}`;
   return html`<${Page} title=${name}><${Loaded} from=${from}>${({ summary, partitions }) => html`
     <${Facts} facts=${[
       ["State", summary.state, summary.type],
@@ -63,7 +69,18 @@ export function Group({ name }) {
     <p><button type="button" onClick=${() =>
       download(
         "group.csv",
-        csv(["group", "topic", "partition", "committed", "end", "not read", "behind ms"], partitions.map((row) => [name, row.topic, row.partition, row.committedOffset, row.endOffset, row.records, row.behindMs])),
+        csv(
+          ["group", "topic", "partition", "committed", "end", "not read", "behind ms"],
+          partitions.map((row) => [
+            name,
+            row.topic,
+            row.partition,
+            row.committedOffset,
+            row.endOffset,
+            row.records,
+            row.behindMs,
+          ]),
+        ),
       )}>Download as CSV</button></p>
     <h2>Reset offsets</h2>
     <p>Stop the group's consumers first. These commands only preview the new offsets. To apply them, replace <code>--dry-run</code> with <code>--execute</code>.</p>

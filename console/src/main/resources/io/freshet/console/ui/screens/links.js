@@ -13,7 +13,10 @@ const patterns = (list) => list.join(", ") || "None";
 
 const COLUMNS = [
   { name: "Topic", cell: (topic) => topic.name },
-  { name: "Phase", cell: (topic) => html`<${State} kind=${topic.problems.length > 0 ? "bad" : "good"}>${phase(topic)}<//>` },
+  {
+    name: "Phase",
+    cell: (topic) => html`<${State} kind=${topic.problems.length > 0 ? "bad" : "good"}>${phase(topic)}<//>`,
+  },
   { name: "Partitions", isNumber: true, cell: (topic) => count(topic.partitions) },
   { name: "Copied", isNumber: true, cell: (topic) => (topic.copiedPercent < 0 ? "–" : `${topic.copiedPercent} %`) },
   { name: "Lag (records)", isNumber: true, cell: (topic) => (topic.lag < 0 ? "–" : count(topic.lag)) },
@@ -31,33 +34,53 @@ const SCHEMA_STATES = { STARTING: "Starting", FOLLOWING: "Following", FAILING: "
 
 function schemas(status) {
   if (!status) return "Not copied";
-  return SCHEMA_STATES[status.state] + (status.versions < 0 ? "" : `, ${count(status.verified)} of ${count(status.versions)} versions`);
+  return (
+    SCHEMA_STATES[status.state] +
+    (status.versions < 0 ? "" : `, ${count(status.verified)} of ${count(status.versions)} versions`)
+  );
 }
 
 function Link({ link }) {
-  const problems = [...link.problems, ...link.topics.flatMap((topic) => topic.problems.map((problem) => `${topic.name}: ${problem}`))];
+  const problems = [
+    ...link.problems,
+    ...link.topics.flatMap((topic) => topic.problems.map((problem) => `${topic.name}: ${problem}`)),
+  ];
   const command = (name) => `bin/freshet link ${name} ${shell(link.name)} --bootstrap-server ${server()}`;
   return html`<h2>${link.name}</h2>
     <${Facts} facts=${[
       ["Source", link.source, link.sourceClusterId],
-      ["Topics", patterns(link.selection.topics), link.selection.excludedTopics.length > 0 ? `except ${patterns(link.selection.excludedTopics)}` : undefined],
+      [
+        "Topics",
+        patterns(link.selection.topics),
+        link.selection.excludedTopics.length > 0 ? `except ${patterns(link.selection.excludedTopics)}` : undefined,
+      ],
       ["Groups", patterns(link.selection.groups)],
       ["Schemas", schemas(link.schemas), link.schemas?.url],
       ["Time left", timeLeft(link)],
       ["Throughput limit", link.maxBytesPerSecond > 0 ? rate(link.maxBytesPerSecond) : "None"],
     ]} />
     ${problems.map((problem) => html`<p><${State} kind="bad">Problem<//> ${problem}</p>`)}
-    ${link.topics.length > 0
-      ? html`<${Rows} columns=${COLUMNS} rows=${link.topics} label=${`Topics of link ${link.name}`} />`
-      : html`<p class="quiet">The link has no topics. To select some:</p><${Command} text=${`${command("add")} --topics 'orders.*'`} />`}
+    ${
+      link.topics.length > 0
+        ? html`<${Rows} columns=${COLUMNS} rows=${link.topics} label=${`Topics of link ${link.name}`} />`
+        : html`<p class="quiet">The link has no topics. To select some:</p><${Command} text=${`${command("add")} --topics 'orders.*'`} />`
+    }
     ${link.notes.map((note) => html`<p class="quiet">${note}</p>`)}
-    ${link.topics.some(isCopied) && html`<p class="quiet">To check whether the topics can be switched:</p><${Command} text=${command("check")} />`}
-    ${link.topics.some(isFed) && html`<p class="quiet">The source receives the records of switched topics until you finish them:</p><${Command} text=${command("finish")} />`}`;
+    ${
+      link.topics.some(isCopied) &&
+      html`<p class="quiet">To check whether the topics can be switched:</p><${Command} text=${command("check")} />`
+    }
+    ${
+      link.topics.some(isFed) &&
+      html`<p class="quiet">The source receives the records of switched topics until you finish them:</p><${Command} text=${command("finish")} />`
+    }`;
 }
 
 export function Links() {
   const from = useData("links", 5);
-  return html`<${Page} title="Links" lead="Topics that are being migrated from other Kafka clusters."><${Loaded} from=${from}>${({ links }) =>
+  return html`<${Page} title="Links" lead="Topics that are being migrated from other Kafka clusters."><${Loaded} from=${from}>${({
+    links,
+  }) =>
     links.length > 0
       ? links.map((link) => html`<${Link} key=${link.name} link=${link} />`)
       : html`<${Empty} title="There are no links" command=${`bin/freshet link create old --source HOST:PORT --bootstrap-server ${server()}`}>A link copies topics from another Kafka cluster with the same offsets.<//>`}<//><//>`;

@@ -9,20 +9,45 @@ import { Send } from "./send.js";
 const SHOWN = 100;
 const KEPT = 1000;
 const CUT = "… (truncated)";
-const USUAL = { start: "newest", offset: "", text: "", key: "", value: "", header: "", partitions: "", from: "", until: "" };
+const USUAL = {
+  start: "newest",
+  offset: "",
+  text: "",
+  key: "",
+  value: "",
+  header: "",
+  partitions: "",
+  from: "",
+  until: "",
+};
 
 /** As schema registries call them. */
 const FORMATS = { AVRO: "Avro", PROTOBUF: "Protobuf", JSON: "JSON" };
 
 const cell = (part) => (part.text === null ? html`<span class="quiet">null</span>` : visible(text(part)));
-const text = (part) => (part.text === null ? "" : `${part.isText ? "" : `(${bytes(part.size)}, Base64) `}${part.text}${part.isCut ? CUT : ""}`);
+const text = (part) =>
+  part.text === null
+    ? ""
+    : `${part.isText ? "" : `(${bytes(part.size)}, Base64) `}${part.text}${part.isCut ? CUT : ""}`;
 const headerName = (header) => `${header.name}${header.isNameCut ? CUT : ""}`;
 const omitted = (row) => (row.omittedHeaders > 0 ? [`${plural(row.omittedHeaders, "more header")} not shown`] : []);
 const ms = (local) => (local ? new Date(local).getTime() : "");
 
 /** A search that can go on: asks page by page until there is enough, nothing is left, or somebody stops it. */
 function useSearch(topic) {
-  const [state, setState] = useState({ rows: [], next: "", isDone: true, isBusy: false, isLive: false, lookedAt: 0, left: 0, dropped: 0, partlySearched: 0, isFull: false, error: null });
+  const [state, setState] = useState({
+    rows: [],
+    next: "",
+    isDone: true,
+    isBusy: false,
+    isLive: false,
+    lookedAt: 0,
+    left: 0,
+    dropped: 0,
+    partlySearched: 0,
+    isFull: false,
+    error: null,
+  });
   const running = useRef(null);
   const stop = () => {
     running.current?.abort();
@@ -34,13 +59,29 @@ function useSearch(topic) {
     running.current?.abort();
     const control = new AbortController();
     running.current = control;
-    const parameters = { ...wanted, from: ms(wanted.from), until: ms(wanted.until), limit: SHOWN, start: isLive ? "end" : wanted.start, latest: isLive };
+    const parameters = {
+      ...wanted,
+      from: ms(wanted.from),
+      until: ms(wanted.until),
+      limit: SHOWN,
+      start: isLive ? "end" : wanted.start,
+      latest: isLive,
+    };
     let next = at;
     let found = 0;
-    setState((old) => ({ ...old, ...(at === "" ? { rows: [], lookedAt: 0, dropped: 0, partlySearched: 0 } : {}), isBusy: true, isLive, error: null }));
+    setState((old) => ({
+      ...old,
+      ...(at === "" ? { rows: [], lookedAt: 0, dropped: 0, partlySearched: 0 } : {}),
+      isBusy: true,
+      isLive,
+      error: null,
+    }));
     try {
       while (!control.signal.aborted) {
-        const page = await ask(url(`topics/${encodeURIComponent(topic)}/records`, { ...parameters, at: next }), control.signal);
+        const page = await ask(
+          url(`topics/${encodeURIComponent(topic)}/records`, { ...parameters, at: next }),
+          control.signal,
+        );
         next = page.next;
         found += page.records.length;
         const silent = Object.values(page.silent);
@@ -87,7 +128,16 @@ function Payload({ name, part }) {
 
 function One({ topic, row }) {
   const [isSending, setSending] = useState(false);
-  const whole = useData(url(`topics/${encodeURIComponent(topic)}/records`, { start: "offset", offset: row.offset, partitions: row.partition, limit: 1, bytes: 1_000_000 }), 0);
+  const whole = useData(
+    url(`topics/${encodeURIComponent(topic)}/records`, {
+      start: "offset",
+      offset: row.offset,
+      partitions: row.partition,
+      limit: 1,
+      bytes: 1_000_000,
+    }),
+    0,
+  );
   const shown = whole.data?.records[0]?.offset === row.offset ? whole.data.records[0] : row;
   return html`${visitor.user && !isSending && html`<p><button type="button" onClick=${() => setSending(true)}>Edit and resend</button></p>`}
   ${isSending && html`<${Send} topic=${topic} row=${shown} onClose=${() => setSending(false)} />`}
@@ -121,7 +171,17 @@ function Records({ topic, rows }) {
 const save = (topic, rows) =>
   download(
     `${topic}.csv`,
-    csv(["time", "partition", "offset", "key", "value", "headers"], rows.map((row) => [time(row.timestampMs), row.partition, row.offset, text(row.key), text(row.value), [...row.headers.map((header) => `${headerName(header)}=${text(header.value)}`), ...omitted(row)].join("; ")])),
+    csv(
+      ["time", "partition", "offset", "key", "value", "headers"],
+      rows.map((row) => [
+        time(row.timestampMs),
+        row.partition,
+        row.offset,
+        text(row.key),
+        text(row.value),
+        [...row.headers.map((header) => `${headerName(header)}=${text(header.value)}`), ...omitted(row)].join("; "),
+      ]),
+    ),
   );
 
 function Search({ topic }) {
@@ -129,7 +189,8 @@ function Search({ topic }) {
   const [isSending, setSending] = useState(false);
   const search = useSearch(topic);
   useEffect(() => void search.run(USUAL, "", false), []);
-  const field = (name, label, type = "text", more = {}) => html`<label>${label} <input type=${type} value=${wanted[name]} onInput=${(event) => setWanted({ ...wanted, [name]: event.currentTarget.value })} ...${more} /></label>`;
+  const field = (name, label, type = "text", more = {}) =>
+    html`<label>${label} <input type=${type} value=${wanted[name]} onInput=${(event) => setWanted({ ...wanted, [name]: event.currentTarget.value })} ...${more} /></label>`;
   const isFiltered = ["text", "key", "value", "header", "from", "until"].some((name) => wanted[name] !== "");
   return html`
     <form class="tools" role="search" onSubmit=${(event) => {
@@ -150,16 +211,45 @@ function Search({ topic }) {
       <button type="button" onClick=${() => search.run(wanted, "", true)} disabled=${search.isLive}>Live</button>
       ${search.isBusy && html`<button type="button" onClick=${search.stop}>Stop</button>`}
       <button type="button" disabled=${search.rows.length === 0} onClick=${() => save(topic, search.rows)}>Download as CSV</button>
-      ${visitor.user && html`<button type="button" aria-expanded=${isSending} onClick=${() => setSending(!isSending)}>Produce a message</button>`}
+      ${
+        visitor.user &&
+        html`<button type="button" aria-expanded=${isSending} onClick=${() => setSending(!isSending)}>Produce a message</button>`
+      }
     </form>
     ${isSending && html`<${Send} topic=${topic} onClose=${() => setSending(false)} />`}
     ${search.error && html`<p class="notice bad" role="alert">${search.error}</p>`}
-    <p class="quiet" role="status">${search.isLive ? "Live: new records appear at the top. " : search.isBusy ? "Searching… " : ""}${plural(search.rows.length, "record")} of ${count(search.lookedAt)} scanned${!search.isLive && search.left > 0 ? `, ${count(search.left)} remaining` : ""}.${search.dropped > 0 ? ` Skipped ${plural(search.dropped, "record")} to keep up with the topic.` : ""}</p>
-    ${search.partlySearched > 0 && html`<p class="notice note">Only the beginning of ${plural(search.partlySearched, "very large record")} was searched.</p>`}
-    ${search.isFull && !search.isBusy && html`<p class="notice note">The page ends early because its records are large. Load more to continue.</p>`}
+    <p class="quiet" role="status">${
+      search.isLive ? "Live: new records appear at the top. " : search.isBusy ? "Searching… " : ""
+    }${plural(search.rows.length, "record")} of ${count(search.lookedAt)} scanned${!search.isLive && search.left > 0 ? `, ${count(search.left)} remaining` : ""}.${
+      search.dropped > 0 ? ` Skipped ${plural(search.dropped, "record")} to keep up with the topic.` : ""
+    }</p>
+    ${
+      search.partlySearched > 0 &&
+      html`<p class="notice note">Only the beginning of ${plural(search.partlySearched, "very large record")} was searched.</p>`
+    }
+    ${
+      search.isFull &&
+      !search.isBusy &&
+      html`<p class="notice note">The page ends early because its records are large. Load more to continue.</p>`
+    }
     ${search.rows.length > 0 && html`<${Records} topic=${topic} rows=${search.rows} />`}
-    ${search.rows.length === 0 && !search.isBusy && !search.error && html`<${Empty} title=${isFiltered ? "No matching messages" : "No messages"} command=${!isFiltered && `bin/kafka-console-producer.sh --bootstrap-server ${server()} --topic ${shell(topic)}`}>${isFiltered ? "Filters match substrings and ignore case. Try fewer filters or a different time range." : "To produce a message:"}<//>`}
-    ${!search.isBusy && !search.isDone && html`<p><button type="button" onClick=${() => search.run(wanted, search.next, false)}>Load more</button></p>`}
+    ${
+      search.rows.length === 0 &&
+      !search.isBusy &&
+      !search.error &&
+      html`<${Empty} title=${isFiltered ? "No matching messages" : "No messages"} command=${
+        !isFiltered && `bin/kafka-console-producer.sh --bootstrap-server ${server()} --topic ${shell(topic)}`
+      }>${
+        isFiltered
+          ? "Filters match substrings and ignore case. Try fewer filters or a different time range."
+          : "To produce a message:"
+      }<//>`
+    }
+    ${
+      !search.isBusy &&
+      !search.isDone &&
+      html`<p><button type="button" onClick=${() => search.run(wanted, search.next, false)}>Load more</button></p>`
+    }
     <details><summary>Command-line equivalent</summary><${Command} text=${`bin/kafka-console-consumer.sh --bootstrap-server ${server()} --topic ${shell(topic)} --from-beginning --property print.key=true --property print.timestamp=true`} /></details>
   `;
 }
@@ -178,7 +268,17 @@ export function Messages({ name }) {
       <button type="submit">Open</button>
     </form>
     ${name && html`<${Search} topic=${name} />`}
-    ${!name && topics.data?.total === 0 && html`<${Empty} title="No such topic">For a list of all topics, see <a href=${to("topics")}>Topics</a>.<//>`}
-    ${!name && topics.data?.total > 0 && html`<ul class="links">${topics.data.rows.slice(0, 30).map((row) => html`<li><a href=${to("messages", row.name)}>${row.name}</a></li>`)}</ul>`}
+    ${
+      !name &&
+      topics.data?.total === 0 &&
+      html`<${Empty} title="No such topic">For a list of all topics, see <a href=${to("topics")}>Topics</a>.<//>`
+    }
+    ${
+      !name &&
+      topics.data?.total > 0 &&
+      html`<ul class="links">${topics.data.rows
+        .slice(0, 30)
+        .map((row) => html`<li><a href=${to("messages", row.name)}>${row.name}</a></li>`)}</ul>`
+    }
   <//>`;
 }

@@ -22,14 +22,24 @@ const BROKERS = [
 function Problems({ problems, isPartial }) {
   if (problems.length === 0 && isPartial) return html`<p class="notice quiet" role="status">Checking brokers…</p>`;
   if (problems.length === 0) return html`<p class="notice good">The cluster is healthy.</p>`;
-  return html`<ul class="problems">${problems.map((problem) => html`<li class="notice ${problem.level}"><strong>${problem.what}.</strong> ${problem.advice}.</li>`)}</ul>`;
+  return html`<ul class="problems">${problems.map(
+    (problem) => html`<li class="notice ${problem.level}"><strong>${problem.what}.</strong> ${problem.advice}.</li>`,
+  )}</ul>`;
 }
 
 /** What anyone can do where the listener does not authenticate. */
 function OpenAccess({ about }) {
   return html`<p class="quiet">Authentication is disabled. Anyone who can reach this address can see ${about.isSecured ? "everything except records" : "all data"}, but cannot produce records or change topics.
-    ${" "}${about.isCatalogOpen ? html`<strong>They can create, change and drop tables through the Iceberg catalog at /iceberg.</strong> Set table.catalog.access=read to prevent that.` : "The Iceberg catalog is read-only."}
-    ${" "}${about.isRegistryOpen ? html`<strong>They can register and delete schemas at /registry.</strong> Set registry.access=read to prevent that.` : "The schema registry is read-only."}</p>`;
+    ${" "}${
+      about.isCatalogOpen
+        ? html`<strong>They can create, change and drop tables through the Iceberg catalog at /iceberg.</strong> Set table.catalog.access=read to prevent that.`
+        : "The Iceberg catalog is read-only."
+    }
+    ${" "}${
+      about.isRegistryOpen
+        ? html`<strong>They can register and delete schemas at /registry.</strong> Set registry.access=read to prevent that.`
+        : "The schema registry is read-only."
+    }</p>`;
 }
 
 function ZoneRouting({ cluster }) {
@@ -44,7 +54,11 @@ function Lately() {
   return html`<h2>Recent events</h2><${Loaded} from=${from}>${({ events }) =>
     events.length === 0
       ? html`<p class="quiet">No events have occurred since this node started.</p>`
-      : html`<ol class="events">${events.slice(0, 15).map((event) => html`<li class=${event.level}><time>${time(event.atMs).slice(0, 19)}</time> ${event.text}</li>`)}</ol>`}<//>`;
+      : html`<ol class="events">${events
+          .slice(0, 15)
+          .map(
+            (event) => html`<li class=${event.level}><time>${time(event.atMs).slice(0, 19)}</time> ${event.text}</li>`,
+          )}</ol>`}<//>`;
 }
 
 export function Overview() {
@@ -55,14 +69,24 @@ export function Overview() {
     <${ZoneRouting} cluster=${cluster} />
     ${!visitor.isAsked && html`<${OpenAccess} about=${cluster.about} />`}
     <${Facts} facts=${[
-      ["Active brokers", `${cluster.brokers.filter((broker) => broker.state === "serving").length} of ${cluster.brokers.length}`],
+      [
+        "Active brokers",
+        `${cluster.brokers.filter((broker) => broker.state === "serving").length} of ${cluster.brokers.length}`,
+      ],
       ["Topics", count(cluster.topics), `${plural(cluster.partitions, "partition")}, including internal topics`],
       ["Data size", bytes(cluster.bytes)],
       ["Bytes in", rate(cluster.bytesInPerSecond)],
       ["Bytes out", rate(cluster.bytesOutPerSecond)],
-      ["Metadata quorum", cluster.quorum.leaderId < 0 ? (cluster.isPartial ? "…" : "no leader") : `leader ${cluster.quorum.leaderId}`, plural(cluster.quorum.voters.length, "voter")],
+      [
+        "Metadata quorum",
+        cluster.quorum.leaderId < 0 ? (cluster.isPartial ? "…" : "no leader") : `leader ${cluster.quorum.leaderId}`,
+        plural(cluster.quorum.voters.length, "voter"),
+      ],
     ]} />
-    ${cluster.topics === 0 && html`<${Empty} title="There are no topics yet" command=${`bin/kafka-topics.sh --bootstrap-server ${server()} --create --topic hello --partitions 3`}>Create a topic and produce to it with any Kafka client at ${cluster.about.bootstrap}.<//>`}
+    ${
+      cluster.topics === 0 &&
+      html`<${Empty} title="There are no topics yet" command=${`bin/kafka-topics.sh --bootstrap-server ${server()} --create --topic hello --partitions 3`}>Create a topic and produce to it with any Kafka client at ${cluster.about.bootstrap}.<//>`
+    }
     <div class="choice"><button type="button" aria-pressed=${!isDay} onClick=${() => setDay(false)}>Last hour</button><button type="button" aria-pressed=${isDay} onClick=${() => setDay(true)}>Last day</button></div>
     <${Traffic} traffic=${isDay ? cluster.day : cluster.hour} title="Traffic" />
     <h2>Brokers</h2>

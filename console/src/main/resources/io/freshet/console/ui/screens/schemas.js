@@ -22,7 +22,9 @@ const REFERENCES = [
   { name: "Version", isNumber: true, cell: (row) => row.version },
 ];
 
-const NoSchemas = ({ title }) => html`<${Empty} title=${title} command=${`schema.registry.url=${new URL("registry", location.href).href}`}>
+const NoSchemas = ({
+  title,
+}) => html`<${Empty} title=${title} command=${`schema.registry.url=${new URL("registry", location.href).href}`}>
   Serializers register their schemas automatically. To use this registry, configure them with:<//>`;
 
 export function Subjects() {
@@ -33,20 +35,29 @@ export function Subjects() {
     return () => clearTimeout(timer);
   }, [filter]);
   const subjectPrefix = prefix.startsWith(":.") ? prefix : `:*:${prefix}`;
-  const from = useData(url(registry("subjects"), { subjectPrefix, offset: page * PAGE_SIZE, limit: PAGE_SIZE + 1 }), 10);
-  return html`<${Page} title="Schemas" lead="The subjects of the built-in schema registry."><${Loaded} from=${from}>${(subjects) => {
-    if (subjects.length === 0 && !prefix && page === 0 && !from.isOld) return html`<${NoSchemas} title="There are no schemas yet" />`;
+  const from = useData(
+    url(registry("subjects"), { subjectPrefix, offset: page * PAGE_SIZE, limit: PAGE_SIZE + 1 }),
+    10,
+  );
+  return html`<${Page} title="Schemas" lead="The subjects of the built-in schema registry."><${Loaded} from=${from}>${(
+    subjects,
+  ) => {
+    if (subjects.length === 0 && !prefix && page === 0 && !from.isOld)
+      return html`<${NoSchemas} title="There are no schemas yet" />`;
     return html`
       <form class="tools" role="search" onSubmit=${(event) => event.preventDefault()}>
         <label>Starts with <input type="search" value=${filter} onInput=${(event) => setFilter(event.currentTarget.value)} /></label>
         <span class="quiet" role="status">${subjects.length === 0 && "No subject found"}</span>
       </form>
       <${Rows} columns=${[{ name: "Subject", cell: link }]} rows=${subjects.slice(0, PAGE_SIZE)} label="Subjects" />
-      ${(page > 0 || subjects.length > PAGE_SIZE) && html`<nav class="pages" aria-label="Pages">
+      ${
+        (page > 0 || subjects.length > PAGE_SIZE) &&
+        html`<nav class="pages" aria-label="Pages">
         <button type="button" disabled=${page === 0} onClick=${() => setQuery([prefix, page - 1])}>Previous</button>
         <span>Page ${page + 1}</span>
         <button type="button" disabled=${subjects.length <= PAGE_SIZE} onClick=${() => setQuery([prefix, page + 1])}>Next</button>
-      </nav>`}
+      </nav>`
+      }
     `;
   }}<//><//>`;
 }
@@ -79,7 +90,8 @@ function Versions({ subject, numbers }) {
   const [chosenBase, setBase] = useState(null);
   const number = numbers.includes(chosen) ? chosen : numbers.at(-1);
   const others = numbers.filter((other) => other !== number);
-  const base = chosenBase === 0 || others.includes(chosenBase) ? chosenBase : (others.findLast((other) => other < number) ?? 0);
+  const base =
+    chosenBase === 0 || others.includes(chosenBase) ? chosenBase : (others.findLast((other) => other < number) ?? 0);
   const from = useData(registry("subjects", subject, "versions", number), 0);
   const config = useData(url(registry("config", subject), { defaultToGlobal: true }), 10);
   const options = (all) => [...all].reverse().map((one) => html`<option value=${one}>${one}</option>`);
@@ -97,10 +109,15 @@ function Versions({ subject, numbers }) {
       }}>${options(numbers)}</select></label>
       <label>Compare with <select value=${base} onChange=${(event) => setBase(Number(event.currentTarget.value))}><option value="0">None</option>${options(others)}</select></label>
     </div>
-    ${base === 0
-      ? html`<h2>Version ${version.version}</h2><${Lines} lines=${linesOf(version).map((text) => [" ", text])} />`
-      : html`<${Differences} subject=${subject} number=${base} version=${version} />`}
-    ${version.references?.length > 0 && html`<h2>References</h2><${Rows} columns=${REFERENCES} rows=${version.references} label="References" />`}
+    ${
+      base === 0
+        ? html`<h2>Version ${version.version}</h2><${Lines} lines=${linesOf(version).map((text) => [" ", text])} />`
+        : html`<${Differences} subject=${subject} number=${base} version=${version} />`
+    }
+    ${
+      version.references?.length > 0 &&
+      html`<h2>References</h2><${Rows} columns=${REFERENCES} rows=${version.references} label="References" />`
+    }
   `}<//>`;
 }
 
@@ -114,9 +131,14 @@ export function Subject({ name }) {
   const topic = name.match(/^(.+)-(key|value)$/)?.[1];
   const own = useData(url(registry("subjects"), { subjectPrefix: name, limit: 1 }), 10);
   const near = useData(url(registry("subjects"), { subjectPrefix: topic ? `${topic}-` : name, limit: PAGE_SIZE }), 10);
-  const related = (near.data ?? []).filter((other) => topic && other !== name && other.lastIndexOf("-") === topic.length);
+  const related = (near.data ?? []).filter(
+    (other) => topic && other !== name && other.lastIndexOf("-") === topic.length,
+  );
   return html`<${Page} title=${name}>
-    <${Loaded} from=${own}>${([first]) => (first === name ? html`<${Existing} subject=${name} />` : html`<${NoSchemas} title="This subject has no schemas" />`)}<//>
+    <${Loaded} from=${own}>${([first]) =>
+      first === name
+        ? html`<${Existing} subject=${name} />`
+        : html`<${NoSchemas} title="This subject has no schemas" />`}<//>
     ${related.length > 0 && html`<h2>Related subjects</h2><ul class="links">${related.map((other) => html`<li>${link(other)}</li>`)}</ul>`}
   <//>`;
 }

@@ -10,18 +10,32 @@ const NOTHING = { kind: "text", content: "" };
 /** What a form has of a key, a value or a header. Text after the id of a schema keeps that id. */
 function editable(raw, decoded) {
   if (raw.text === null) return { kind: "null", content: "" };
-  if (decoded?.format === "JSON" && decoded.schemaId >= 0) return { kind: "text", content: decoded.text, schemaId: decoded.schemaId };
+  if (decoded?.format === "JSON" && decoded.schemaId >= 0)
+    return { kind: "text", content: decoded.text, schemaId: decoded.schemaId };
   return { kind: raw.isText ? "text" : "base64", content: raw.text };
 }
 
-const sent = ({ kind, content, schemaId }) => (kind === "null" ? null : kind === "text" ? { text: content, schemaId } : { base64: content });
+const sent = ({ kind, content, schemaId }) =>
+  kind === "null" ? null : kind === "text" ? { text: content, schemaId } : { base64: content };
 
 /** The record as it is: its bytes, and as text where a schema says that it is one. */
 async function whole(topic, row) {
-  const path = (raw) => url(`topics/${encodeURIComponent(topic)}/records`, { start: "offset", offset: row.offset, partitions: row.partition, limit: 1, bytes: MOST_BYTES, raw });
+  const path = (raw) =>
+    url(`topics/${encodeURIComponent(topic)}/records`, {
+      start: "offset",
+      offset: row.offset,
+      partitions: row.partition,
+      limit: 1,
+      bytes: MOST_BYTES,
+      raw,
+    });
   const [raw, decoded] = (await Promise.all([ask(path(true)), ask(path(false))])).map((page) => page.records[0]);
   if (raw?.offset !== row.offset) throw new Error("The record no longer exists.");
-  const isCut = (record) => record.key.isCut || record.value.isCut || record.omittedHeaders > 0 || record.headers.some((header) => header.isNameCut || header.value.isCut);
+  const isCut = (record) =>
+    record.key.isCut ||
+    record.value.isCut ||
+    record.omittedHeaders > 0 ||
+    record.headers.some((header) => header.isNameCut || header.value.isCut);
   if (isCut(raw)) throw new Error("The record is too large to edit in the console.");
   return {
     key: editable(raw.key, decoded.key),
@@ -42,13 +56,16 @@ function Part({ name, part, onChange, rows }) {
 }
 
 export function Send({ topic, row, onClose }) {
-  const [record, setRecord] = useState(row ? null : { key: { ...NOTHING, kind: "null" }, value: NOTHING, headers: [], partition: "" });
+  const [record, setRecord] = useState(
+    row ? null : { key: { ...NOTHING, kind: "null" }, value: NOTHING, headers: [], partition: "" },
+  );
   const [state, setState] = useState({ error: null, done: null, isBusy: false });
   useEffect(() => {
     if (row) whole(topic, row).then(setRecord, (error) => setState({ error: error.message }));
   }, []);
   const change = (part) => setRecord({ ...record, ...part });
-  const changeHeader = (index, header) => change({ headers: record.headers.map((old, at) => (at === index ? header : old)) });
+  const changeHeader = (index, header) =>
+    change({ headers: record.headers.map((old, at) => (at === index ? header : old)) });
   async function send(event) {
     event.preventDefault();
     setState({ error: null, done: null, isBusy: true });
@@ -67,11 +84,13 @@ export function Send({ topic, row, onClose }) {
   return html`<form class="send" aria-label="Produce a message" onSubmit=${send}><${Loaded} from=${{ data: record, error: state.error }}>${() => html`
     <${Part} name="Key" rows="1" part=${record.key} onChange=${(key) => change({ key })} />
     <${Part} name="Value" rows="6" part=${record.value} onChange=${(value) => change({ value })} />
-    ${record.headers.map((header, index) => html`<div class="header">
+    ${record.headers.map(
+      (header, index) => html`<div class="header">
       <label>Header <input required value=${header.name} onInput=${(event) => changeHeader(index, { ...header, name: event.currentTarget.value })} /></label>
       <${Part} name=${`Value of header ${index + 1}`} rows="1" part=${header.value} onChange=${(value) => changeHeader(index, { ...header, value })} />
       <button type="button" onClick=${() => change({ headers: record.headers.filter((_, at) => at !== index) })}>Remove header</button>
-    </div>`)}
+    </div>`,
+    )}
     <div class="tools">
       <button type="button" onClick=${() => change({ headers: [...record.headers, { name: "", value: NOTHING }] })}>Add a header</button>
       <label>Partition <input type="number" min="0" placeholder="by key" value=${record.partition} onInput=${(event) => change({ partition: event.currentTarget.value })} /></label>

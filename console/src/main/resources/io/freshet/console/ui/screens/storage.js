@@ -23,7 +23,11 @@ const OPERATIONS = {
 const REQUESTS = [
   { name: "Request", cell: (row) => OPERATIONS[row.operation] ?? row.operation },
   { name: "Count", isNumber: true, cell: (row) => count(row.count) },
-  { name: "Failed", isNumber: true, cell: (row) => (row.failed > 0 ? html`<${State} kind="note">${count(row.failed)}<//>` : 0) },
+  {
+    name: "Failed",
+    isNumber: true,
+    cell: (row) => (row.failed > 0 ? html`<${State} kind="note">${count(row.failed)}<//>` : 0),
+  },
   { name: "Bytes", isNumber: true, cell: (row) => (row.bytes > 0 ? bytes(row.bytes) : "–") },
   { name: "Mean latency", isNumber: true, cell: (row) => duration(row.meanMs) },
 ];
@@ -35,7 +39,13 @@ function lane(row) {
 
 const EXPRESS_STORES = [
   { name: "Express WAL store", cell: (row) => row.name },
-  { name: "State", cell: (row) => (row.problem ? html`<${State} kind="bad">unavailable<//> ${row.problem}` : html`<${State} kind="good">available<//>`) },
+  {
+    name: "State",
+    cell: (row) =>
+      row.problem
+        ? html`<${State} kind="bad">unavailable<//> ${row.problem}`
+        : html`<${State} kind="good">available<//>`,
+  },
   { name: "Requests", isNumber: true, cell: (row) => count(row.requests) },
   { name: "Mean PUT latency", isNumber: true, cell: (row) => duration(row.meanPutMs) },
 ];
@@ -43,13 +53,19 @@ const EXPRESS_STORES = [
 function ExpressStores({ id, stores }) {
   const available = stores.filter((row) => !row.problem).length;
   return html`
-    ${available < 2 && html`<p class="notice bad">The express WAL cannot acknowledge writes until two of its stores are available. See docs/operations/express-wal.md.</p>`}
+    ${
+      available < 2 &&
+      html`<p class="notice bad">The express WAL cannot acknowledge writes until two of its stores are available. See docs/operations/express-wal.md.</p>`
+    }
     ${available === 2 && html`<p class="notice note">The express WAL has no spare store. Writes stop if another store fails.</p>`}
     <${Rows} columns=${EXPRESS_STORES} rows=${stores} label=${`Express WAL stores of broker ${id}`} />`;
 }
 
 function walState(row) {
-  if (row.sealedEndSlot >= 0) return row.startSlot >= row.sealedEndSlot ? "sealed and uploaded" : `sealed, ${plural(row.sealedEndSlot - row.startSlot, "slot")} to upload`;
+  if (row.sealedEndSlot >= 0)
+    return row.startSlot >= row.sealedEndSlot
+      ? "sealed and uploaded"
+      : `sealed, ${plural(row.sealedEndSlot - row.startSlot, "slot")} to upload`;
   return row.ownerAlive ? html`<${State} kind="good">open<//>` : html`<${State} kind="note">waiting for takeover<//>`;
 }
 
@@ -64,7 +80,9 @@ const WALS = [
 /** The S3 and express WALs that the quorum lists. */
 function Wals() {
   const from = useData("storage/wals", 5);
-  return html`<${Loaded} from=${from}>${(page) => page.wals.length > 0 && html`
+  return html`<${Loaded} from=${from}>${(page) =>
+    page.wals.length > 0 &&
+    html`
     <h2>S3 and express WALs</h2>
     <${Rows} columns=${WALS} rows=${page.wals} label="WALs" />
     ${page.hasMore && html`<p class="quiet">Showing the first ${plural(page.wals.length, "WAL")}.</p>`}
@@ -78,8 +96,18 @@ function Broker({ id, store }) {
     <${Facts} facts=${[
       ...store.lanes.map((row) => [`WAL ${row.name}`, lane(row)]),
       ["Recent records in memory", bytes(store.tailBytes), `of ${bytes(store.tailLimitBytes)}`],
-      ["Uploaded", bytes(store.uploadedBytes), store.uploadedObjects > 0 ? `${plural(store.uploadedObjects, "object")}, average size ${bytes(store.uploadedBytes / store.uploadedObjects)}` : "nothing yet"],
-      ["Cache hit rate for historical reads", looked > 0 ? percent((store.cacheHits + store.diskHits) / looked) : "–", `${bytes(store.cacheBytes)} in memory`],
+      [
+        "Uploaded",
+        bytes(store.uploadedBytes),
+        store.uploadedObjects > 0
+          ? `${plural(store.uploadedObjects, "object")}, average size ${bytes(store.uploadedBytes / store.uploadedObjects)}`
+          : "nothing yet",
+      ],
+      [
+        "Cache hit rate for historical reads",
+        looked > 0 ? percent((store.cacheHits + store.diskHits) / looked) : "–",
+        `${bytes(store.cacheBytes)} in memory`,
+      ],
     ]} />
     ${store.expressStores?.length > 0 && html`<${ExpressStores} id=${id} stores=${store.expressStores} />`}
     <${Rows} columns=${REQUESTS} rows=${store.requests} label=${`Object store requests from broker ${id}`} />
@@ -88,9 +116,14 @@ function Broker({ id, store }) {
 
 export function Storage() {
   const from = useData("storage/brokers", 5);
-  return html`<${Page} title="Storage" lead="Counters are cumulative since each broker started."><${Loaded} from=${from}>${(storage) => html`
+  return html`<${Page} title="Storage" lead="Counters are cumulative since each broker started."><${Loaded} from=${from}>${(
+    storage,
+  ) => html`
     <${Silent} silent=${storage.silent} />
-    <${Facts} facts=${[["In object storage", bytes(storage.bytes - storage.walBytes)], ["In the WAL only", bytes(storage.walBytes), "until the next upload"]]} />
+    <${Facts} facts=${[
+      ["In object storage", bytes(storage.bytes - storage.walBytes)],
+      ["In the WAL only", bytes(storage.walBytes), "until the next upload"],
+    ]} />
     ${Object.entries(storage.brokers).map(([id, store]) => html`<${Broker} id=${id} store=${store} />`)}
     <${Wals} />
     <h2>Verify stored data</h2>

@@ -34,32 +34,51 @@ const WRONG_COLUMNS = [
   { name: "Right type", cell: (row) => row.rightType },
 ];
 
-const WrongColumns = ({ details }) => details.wrongColumns?.length > 0 && html`
+const WrongColumns = ({ details }) =>
+  details.wrongColumns?.length > 0 &&
+  html`
   <h2>Columns with wrong types</h2>
   <${Rows} columns=${WRONG_COLUMNS} rows=${details.wrongColumns} label="Columns with wrong types" />
   <p>The table keeps these types until you rewrite it:</p>
   <${Command} text=${`${details.rewriteCommand} --http ${location.host} --bootstrap-server ${server()}${visitor.isAsked ? " --command-config client.properties" : ""}`} />`;
 
-const ENGINES = [["tested", "Readable (tested)"], ["documented", "Readable (documented)"], ["unknown", "Depends on the version"], ["unable", "Not readable"]];
+const ENGINES = [
+  ["tested", "Readable (tested)"],
+  ["documented", "Readable (documented)"],
+  ["unknown", "Depends on the version"],
+  ["unable", "Not readable"],
+];
 
-const Readers = ({ readers }) => readers && html`
+const Readers = ({ readers }) =>
+  readers &&
+  html`
   <h2>Query engines</h2>
   <dl class="pairs">
     <dt>Format version</dt><dd>${readers.formatVersion}</dd>
     <dt>Contains</dt><dd>${readers.contains.join(" and ") || "no deletes"}</dd>
     <dt>Writes</dt><dd>${readers.writes || "no deletes"}</dd>
-    ${ENGINES.filter(([level]) => readers[level].length > 0).map(([level, label]) => html`<dt>${label}</dt><dd>${readers[level].join(", ")}</dd>`)}
+    ${ENGINES.filter(([level]) => readers[level].length > 0).map(
+      ([level, label]) => html`<dt>${label}</dt><dd>${readers[level].join(", ")}</dd>`,
+    )}
   </dl>
-  ${readers.convertCommand && html`<p>More engines can read the table after you replace its equality deletes:</p>
-    <${Command} text=${`${readers.convertCommand} --http ${location.host}${visitor.isAsked ? " --command-config client.properties" : ""}`} />`}`;
+  ${
+    readers.convertCommand &&
+    html`<p>More engines can read the table after you replace its equality deletes:</p>
+    <${Command} text=${`${readers.convertCommand} --http ${location.host}${visitor.isAsked ? " --command-config client.properties" : ""}`} />`
+  }`;
 
-const enable = (topic) => `bin/kafka-configs.sh --bootstrap-server ${server()} --alter --topic ${shell(topic)} --add-config table.enable=true`;
+const enable = (topic) =>
+  `bin/kafka-configs.sh --bootstrap-server ${server()} --alter --topic ${shell(topic)} --add-config table.enable=true`;
 
-const Why = ({ row }) => row.reason && html`<p class=${row.status === "indexing" ? "notice" : "notice bad"}><strong>${row.topic} is ${row.status}.</strong> ${row.reason}</p>`;
+const Why = ({ row }) =>
+  row.reason &&
+  html`<p class=${row.status === "indexing" ? "notice" : "notice bad"}><strong>${row.topic} is ${row.status}.</strong> ${row.reason}</p>`;
 
 export function Tables() {
   const from = useData("tables?with=lag", 5);
-  return html`<${Page} title="Tables" lead="Topics that are also published as Apache Iceberg tables."><${Loaded} from=${from}>${(tables) =>
+  return html`<${Page} title="Tables" lead="Topics that are also published as Apache Iceberg tables."><${Loaded} from=${from}>${(
+    tables,
+  ) =>
     tables.length === 0
       ? html`<${Empty} title="There are no tables yet" command=${enable("hello")}>Each record becomes a row that Spark, Trino and other engines can query. To enable the table for a topic:<//>`
       : html`${tables.map((row) => html`<${Why} row=${row} />`)}<${Rows} columns=${TABLES} rows=${tables} label="Tables" />`}<//><//>`;
@@ -79,13 +98,21 @@ export function Table({ name }) {
       ["Dead letters", count(details.deadLetterCount), details.deadLetters || "no records rejected"],
     ]} />
     <dl class="pairs"><dt>Catalog identifier</dt><dd>${summary.table}</dd><dt>Location</dt><dd>${summary.location || "none yet"}</dd></dl>
-    ${details.deadLetterCount > 0 && html`<p class="notice note">${plural(details.deadLetterCount, "record")} could not be written to the table. Rejected records are stored in ${details.deadLetters} with the reason.</p><${Command} text=${`SELECT * FROM freshet.${details.deadLetters} LIMIT 10`} />`}
+    ${
+      details.deadLetterCount > 0 &&
+      html`<p class="notice note">${plural(details.deadLetterCount, "record")} could not be written to the table. Rejected records are stored in ${details.deadLetters} with the reason.</p><${Command} text=${`SELECT * FROM freshet.${details.deadLetters} LIMIT 10`} />`
+    }
     <${WrongColumns} details=${details} />
     <${Readers} readers=${details.readers} />
     <h2>Snapshots</h2>
-    ${details.snapshotCount === 0
-      ? html`<p class="quiet">There are no snapshots yet. The first snapshot is created when the first records are published.</p>`
-      : html`<${Rows} columns=${SNAPSHOTS} rows=${details.snapshots} label="Snapshots" />${details.snapshotCount > details.snapshots.length && html`<p class="quiet">Showing the latest ${details.snapshots.length} of ${count(details.snapshotCount)} snapshots.</p>`}`}
+    ${
+      details.snapshotCount === 0
+        ? html`<p class="quiet">There are no snapshots yet. The first snapshot is created when the first records are published.</p>`
+        : html`<${Rows} columns=${SNAPSHOTS} rows=${details.snapshots} label="Snapshots" />${
+            details.snapshotCount > details.snapshots.length &&
+            html`<p class="quiet">Showing the latest ${details.snapshots.length} of ${count(details.snapshotCount)} snapshots.</p>`
+          }`
+    }
     <h2>Command-line equivalent</h2>
     <${Command} text=${`bin/freshet table info --http ${location.host} --topic ${shell(name)}${visitor.isAsked ? " --command-config client.properties" : ""}`} />
   `}<//><//>`;

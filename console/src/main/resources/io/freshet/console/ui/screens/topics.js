@@ -9,14 +9,31 @@ import { List, Rows } from "../table.js";
 import { GROUPS } from "./groups.js";
 
 const COLUMNS = [
-  { name: "Topic", sort: "name", cell: (row) => html`<a href=${to("topics", row.name)}>${row.name}</a>${row.offline > 0 && html` <${State} kind="bad">${plural(row.offline, "partition")} without a leader<//>`}` },
+  {
+    name: "Topic",
+    sort: "name",
+    cell: (row) =>
+      html`<a href=${to("topics", row.name)}>${row.name}</a>${
+        row.offline > 0 && html` <${State} kind="bad">${plural(row.offline, "partition")} without a leader<//>`
+      }`,
+  },
   { name: "Partitions", sort: "partitions", isNumber: true, cell: (row) => count(row.partitions) },
   { name: "Size", sort: "bytes", isNumber: true, cell: (row) => bytes(row.bytes) },
   { name: "Bytes in", sort: "in", isNumber: true, cell: (row) => rate(row.bytesInPerSecond) },
   { name: "Bytes out", sort: "out", isNumber: true, cell: (row) => rate(row.bytesOutPerSecond) },
-  { name: "Records in", sort: "records", isNumber: true, cell: (row) => (row.recordsInPerSecond < 0 ? "…" : `${count(row.recordsInPerSecond)}/s`) },
+  {
+    name: "Records in",
+    sort: "records",
+    isNumber: true,
+    cell: (row) => (row.recordsInPerSecond < 0 ? "…" : `${count(row.recordsInPerSecond)}/s`),
+  },
   { name: "Groups", sort: "groups", isNumber: true, cell: (row) => (row.groups < 0 ? "…" : count(row.groups)) },
-  { name: "Max time lag", sort: "behind", isNumber: true, cell: (row) => (row.behindMs < 0 ? "–" : duration(row.behindMs)) },
+  {
+    name: "Max time lag",
+    sort: "behind",
+    isNumber: true,
+    cell: (row) => (row.behindMs < 0 ? "–" : duration(row.behindMs)),
+  },
 ];
 
 export function Topics() {
@@ -35,7 +52,12 @@ export function Topics() {
   <//>`;
 }
 
-const PLACES = { objects: "in object storage only", disk: "in object storage and a broker's disk cache", memory: "in object storage and memory", wal: "in the write-ahead log, not yet uploaded" };
+const PLACES = {
+  objects: "in object storage only",
+  disk: "in object storage and a broker's disk cache",
+  memory: "in object storage and memory",
+  wal: "in the write-ahead log, not yet uploaded",
+};
 
 /** One partition from its log start to its end, by offsets. */
 function along(row) {
@@ -56,8 +78,16 @@ function along(row) {
 
 /** Bytes by where they are, of one partition or the sums of all. */
 const places = ({ objectBytes, diskBytes, memoryBytes, walBytes }) =>
-  [["objects", Math.max(0, objectBytes - diskBytes - memoryBytes)], ["disk", diskBytes], ["memory", memoryBytes], ["wal", walBytes]].filter(([, amount]) => amount > 0);
-const inWords = (sizes) => places(sizes).map(([kind, amount]) => `${bytes(amount)} ${PLACES[kind]}`).join(", ");
+  [
+    ["objects", Math.max(0, objectBytes - diskBytes - memoryBytes)],
+    ["disk", diskBytes],
+    ["memory", memoryBytes],
+    ["wal", walBytes],
+  ].filter(([, amount]) => amount > 0);
+const inWords = (sizes) =>
+  places(sizes)
+    .map(([kind, amount]) => `${bytes(amount)} ${PLACES[kind]}`)
+    .join(", ");
 
 const PARTITIONS = [
   { name: "Partition", cell: (row) => row.partition },
@@ -82,7 +112,10 @@ export function Topic({ name }) {
     const sizes = { objectBytes: objects, walBytes: wal, diskBytes: sum("diskBytes"), memoryBytes: sum("memoryBytes") };
     const configs = Object.entries(topic.configs);
     return html`
-      ${topic.missing.length > 0 && html`<p class="notice bad">No data is available for ${plural(topic.missing.length, "partition")}: ${topic.missing.slice(0, 20).join(", ")}. The leader is not responding. See <a href=${to("overview")}>Overview</a>.</p>`}
+      ${
+        topic.missing.length > 0 &&
+        html`<p class="notice bad">No data is available for ${plural(topic.missing.length, "partition")}: ${topic.missing.slice(0, 20).join(", ")}. The leader is not responding. See <a href=${to("overview")}>Overview</a>.</p>`
+      }
       <p><a class="button" href=${to("messages", name)}>View messages</a> <a class="button" href=${to("schemas", `${name}-value`)}>View schemas</a></p>
       <${Facts} facts=${[
         ["Partitions", count(topic.partitions.length + topic.missing.length)],
@@ -90,24 +123,36 @@ export function Topic({ name }) {
         ["In object storage", bytes(objects), plural(sum("segments"), "segment")],
         ["In the WAL only", bytes(wal), "until the next upload"],
       ]} />
-      ${objects + wal > 0 && html`<h2>Data location</h2>
+      ${
+        objects + wal > 0 &&
+        html`<h2>Data location</h2>
         <${Strip} parts=${places(sizes).map(([kind, amount]) => [`${bytes(amount)} ${PLACES[kind]}`, amount, kind])} label=${inWords(sizes)} />
-        <p class="legend">${places(sizes).map(([kind, amount]) => html`<span><i class=${kind}></i> ${bytes(amount)} ${PLACES[kind]}</span>`)}</p>`}
-      ${objects + wal === 0 && html`<${Empty} title="This topic is empty" command=${`bin/kafka-console-producer.sh --bootstrap-server ${at} --topic ${shell(name)}`}>To produce records:<//>`}
+        <p class="legend">${places(sizes).map(
+          ([kind, amount]) => html`<span><i class=${kind}></i> ${bytes(amount)} ${PLACES[kind]}</span>`,
+        )}</p>`
+      }
+      ${
+        objects + wal === 0 &&
+        html`<${Empty} title="This topic is empty" command=${`bin/kafka-console-producer.sh --bootstrap-server ${at} --topic ${shell(name)}`}>To produce records:<//>`
+      }
       <${Traffic} traffic=${topic.hour} title="Traffic in the last hour" none="little or none (each broker tracks only its 200 busiest topics)" />
       <h2>Consumer groups</h2>
-      ${topic.groups.length === 0 && topic.isPartial
-        ? html`<p class="quiet" role="status">Loading groups…</p>`
-        : topic.groups.length === 0
-        ? html`<p class="quiet">No group has committed an offset for this topic. To consume it with a consumer group:</p><${Command} text=${`bin/kafka-console-consumer.sh --bootstrap-server ${at} --topic ${shell(name)} --group my-group --from-beginning`} />`
-        : html`<${Rows} columns=${GROUPS} rows=${topic.groups} label="Groups" />`}
+      ${
+        topic.groups.length === 0 && topic.isPartial
+          ? html`<p class="quiet" role="status">Loading groups…</p>`
+          : topic.groups.length === 0
+            ? html`<p class="quiet">No group has committed an offset for this topic. To consume it with a consumer group:</p><${Command} text=${`bin/kafka-console-consumer.sh --bootstrap-server ${at} --topic ${shell(name)} --group my-group --from-beginning`} />`
+            : html`<${Rows} columns=${GROUPS} rows=${topic.groups} label="Groups" />`
+      }
       <h2>Partitions</h2>
       <${Rows} columns=${PARTITIONS} rows=${topic.partitions.slice(0, 500)} label="Partitions" />
       ${topic.partitions.length > 500 && html`<p class="quiet">Showing the first 500 partitions.</p>`}
       <h2>Configuration overrides</h2>
-      ${configs.length === 0
-        ? html`<p class="quiet">This topic uses the broker defaults.</p>`
-        : html`<dl class="pairs">${configs.map(([key, value]) => html`<dt>${key}</dt><dd>${value}</dd>`)}</dl>`}
+      ${
+        configs.length === 0
+          ? html`<p class="quiet">This topic uses the broker defaults.</p>`
+          : html`<dl class="pairs">${configs.map(([key, value]) => html`<dt>${key}</dt><dd>${value}</dd>`)}</dl>`
+      }
       <p>For example, to retain records for one day:</p>
       <${Command} text=${`bin/kafka-configs.sh --bootstrap-server ${at} --alter --topic ${shell(name)} --add-config retention.ms=86400000`} />
     `;

@@ -4,6 +4,7 @@ package io.freshet.broker.zones;
 import io.freshet.broker.api.DelegatingRequest;
 import io.freshet.broker.feature.Feature;
 import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.produce.ProduceHandler.FeatureStage;
 import io.freshet.broker.zones.calls.EnvelopeCalls;
 import io.freshet.broker.zones.calls.MonitoredCalls;
 import io.freshet.broker.zones.context.ZoneContext;
@@ -19,15 +20,17 @@ import io.freshet.broker.zones.relay.Relays;
 import io.freshet.broker.zones.route.ZoneRouting;
 import io.freshet.broker.zones.traffic.ClientMeter;
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.protocol.RequestHandler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Serves clients from brokers of their own availability zone, and counts the bytes that still cross zones. */
 public final class ZonesFeature implements Feature {
-    /** Started in this order, so a request passes them from the last to the first: reader and relay, routing, meter. */
+    /** Started in this order, so a fetch passes the meter, routing and the reader. {@link FeatureStage} orders them for produce. */
     private static final List<Function<ZoneContext, ZonePart>> PARTS =
             List.of(Relays::new, ReadPart::start, ZoneRouting::new, ClientMeter::start, OwnerQuotas::start);
 
@@ -59,10 +62,11 @@ public final class ZonesFeature implements Feature {
                 new ZoneBytes(broker.services().meters()));
         PARTS.forEach(part -> feature.started.push(part.apply(context)));
         ClientZones clients = new ClientZones(maps, settings, interBrokerListener);
-        for (ApiKeys api : List.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.SHARE_FETCH, ApiKeys.METADATA)) {
-            broker.endpoints()
-                    .kafka()
-                    .wrap(api, next -> request -> next.handle(withZone(request, clients.zoneOf(request))));
+        UnaryOperator<RequestHandler> zoning =
+                next -> request -> next.handle(withZone(request, clients.zoneOf(request)));
+        broker.topics().produceStages().accept(FeatureStage.CLIENT_ZONE, zoning);
+        for (ApiKeys api : List.of(ApiKeys.FETCH, ApiKeys.SHARE_FETCH, ApiKeys.METADATA)) {
+            broker.endpoints().kafka().wrap(api, zoning);
         }
         return feature;
     }

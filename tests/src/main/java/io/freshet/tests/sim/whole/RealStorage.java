@@ -32,6 +32,7 @@ import io.freshet.tests.sim.World;
 import io.freshet.tests.sim.quorum.Member;
 import io.freshet.tests.sim.quorum.MemberStorage;
 import io.freshet.tests.sim.quorum.QuorumWorld;
+import io.freshet.tests.sim.whole.FeatureLoad.BrokerPart;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -72,7 +73,7 @@ final class RealStorage implements MemberStorage, ServingProcess {
             WalUpkeep upkeep,
             LoadReporter loads,
             BrokerTransactions transactions,
-            @Nullable ZoneBroker zones) {}
+            @Nullable BrokerPart feature) {}
 
     RealStorage(WholeCluster cluster, Member member) {
         this.cluster = cluster;
@@ -189,16 +190,14 @@ final class RealStorage implements MemberStorage, ServingProcess {
                 process,
                 process);
         BrokerTransactions transactions = new BrokerTransactions(cluster, member, partitions, TOPIC_CONFIG);
-        ZoneLoad zones = cluster.zones();
+        FeatureLoad feature = cluster.feature();
         serving = new Serving(
                 storage,
                 partitions,
                 upkeep,
                 loads,
                 transactions,
-                zones == null
-                        ? null
-                        : new ZoneBroker(cluster, zones, member, storage, partitions, transactions.verifier()));
+                feature == null ? null : feature.startBroker(member, storage, partitions, transactions.verifier()));
         MetadataImage image = quorum.image();
         onImage(ClusterState.deltaFromEmpty(image), image);
         awaitAllOpen(partitions);
@@ -301,8 +300,8 @@ final class RealStorage implements MemberStorage, ServingProcess {
                 present.upkeep.look();
             }
             present.partitions.onChange(delta, image);
-            if (present.zones != null) {
-                present.zones.onImage(image);
+            if (present.feature != null) {
+                present.feature.onImage(image);
             }
         }
     }
@@ -336,11 +335,11 @@ final class RealStorage implements MemberStorage, ServingProcess {
         return present == null ? null : present.transactions;
     }
 
-    /** Null while nothing is served, and in a run without zone routing. */
+    /** Null while nothing is served, and in a run without a feature. */
     @Nullable
-    ZoneBroker zoneBroker() {
+    BrokerPart feature() {
         Serving present = serving;
-        return present == null ? null : present.zones;
+        return present == null ? null : present.feature;
     }
 
     @Override
@@ -370,8 +369,8 @@ final class RealStorage implements MemberStorage, ServingProcess {
         Serving present = serving;
         serving = null;
         if (present != null) {
-            if (present.zones != null) {
-                present.zones.close();
+            if (present.feature != null) {
+                present.feature.close();
             }
             present.loads.close();
             present.transactions.close();

@@ -39,8 +39,8 @@ final class RealWorkload implements Workload {
     /** Null in half of the runs without a mistake, and with every mistake but an unclean election. */
     private final @Nullable TransactionLoad transactions;
 
-    /** Null in a run without zone routing. Its clients replace {@link #producers} and {@link #consumers}. */
-    private final @Nullable ZoneLoad zones;
+    /** Null in a run without a feature. Its clients replace {@link #producers} and {@link #consumers}. */
+    private final @Nullable FeatureLoad feature;
 
     private long askedAtMs;
 
@@ -49,7 +49,7 @@ final class RealWorkload implements Workload {
         this.world = cluster.storage();
         this.random = world.random.fork();
         this.chaos = new StoreChaos(cluster);
-        this.zones = cluster.zones();
+        this.feature = cluster.feature();
         this.strangers = new Strangers(cluster);
         Operator operator = cluster.operator();
         boolean hasTransactions =
@@ -79,12 +79,12 @@ final class RealWorkload implements Workload {
         for (int partition = 0; partition < made.partitions().size(); partition++) {
             long streamId = cluster.manifests().streamId(made.id(), partition).orElseThrow();
             world.ledger.add(streamId);
-            if (zones == null) {
+            if (feature == null) {
                 addClients(partition, streamId);
             }
         }
-        if (zones != null) {
-            zones.start(made);
+        if (feature != null) {
+            feature.start(made);
         }
         producers.forEach(SimProducer::start);
         consumers.forEach(SimConsumer::start);
@@ -151,8 +151,8 @@ final class RealWorkload implements Workload {
             operator.end();
         }
         producers.forEach(SimProducer::stop);
-        if (zones != null) {
-            zones.heal();
+        if (feature != null) {
+            feature.heal();
         }
         if (transactions != null) {
             transactions.stop();
@@ -170,31 +170,31 @@ final class RealWorkload implements Workload {
         if (!waiting.isEmpty()) {
             return "waiting: " + waiting;
         }
-        String inZones = zones == null ? null : zones.whoWaits();
-        return inZones != null || transactions == null ? inZones : transactions.whoWaits();
+        String inFeature = feature == null ? null : feature.whoWaits();
+        return inFeature != null || transactions == null ? inFeature : transactions.whoWaits();
     }
 
     /** Everything is uploaded; then nothing is left that the quorum does not need. */
     @Override
     public void settle(Course course) {
         audit();
-        if (zones != null) {
-            zones.writeOnceMore(course);
+        if (feature != null) {
+            feature.writeOnceMore(course);
         }
         if (transactions != null) {
             transactions.settle(course);
         }
         cluster.quorum().brokers().forEach(broker -> broker.storage().upload());
         course.awaitCommitted();
-        if (zones != null) {
-            zones.readToEnd(course);
+        if (feature != null) {
+            feature.readToEnd(course);
         }
         course.runUntil(Course.HEAL_LIMIT_MS, () -> unread() == null, () -> String.valueOf(unread()));
         consumers.forEach(SimConsumer::stop);
         world.time.runUntilMs(world.time.nowMs() + World.MAX_LATE_MS + 2 * world.orphanGraceMs);
         course.runUntil(Course.HEAL_LIMIT_MS, () -> leftOver() == null, () -> String.valueOf(leftOver()));
-        if (zones != null) {
-            zones.requireNothingLeft(course);
+        if (feature != null) {
+            feature.requireNothingLeft(course);
         }
         if (course.isFine()) {
             new Audit(world).everythingIsCommitted(world.counts.of("wall clock jumps") == 0);

@@ -148,7 +148,7 @@ final class SimCalls implements BrokerCalls {
         }
 
         private void arrive(NodeRun receiver, Call call) {
-            ZoneBroker broker = cluster.zoneBroker(receiver.id());
+            ZoneBroker broker = ZoneBroker.of(cluster, receiver.id());
             SimCalls there = broker == null ? null : broker.calls();
             if (there == null || (peer != null && peer != there)) {
                 world.network.answer(receiver.id(), run, "reset", this::reject);

@@ -115,24 +115,25 @@ final class SimTransactor {
         }
         Transaction transaction = ledger.begin(chosen);
         added.clear();
-        if (cluster.zones() == null) {
+        FeatureLoad feature = cluster.feature();
+        if (feature == null) {
             write(transaction, 0, 0);
         } else {
-            writeInZone(transaction, 0);
+            writeAtOnce(feature, transaction, 0);
         }
     }
 
-    /** Sends all records at once, through the brokers of some zone. */
-    private void writeInZone(Transaction transaction, int attempt) {
+    /** Sends all records at once, through the feature's client. */
+    private void writeAtOnce(FeatureLoad feature, Transaction transaction, int attempt) {
         CompletableFuture<Void> allAdded = CompletableFuture.completedFuture(null);
         for (var record : transaction.records()) {
             allAdded = allAdded.thenCompose(done -> add(record.getValue()));
         }
-        allAdded.thenCompose(done -> sendAll(transaction)).whenComplete((done, error) -> {
+        allAdded.thenCompose(done -> sendAll(feature, transaction)).whenComplete((done, error) -> {
             if (error == null) {
                 decide(transaction);
             } else if (LeaderRequests.mayRetry(error) && attempt < MOST_ATTEMPTS) {
-                later(() -> writeInZone(transaction, attempt + 1));
+                later(() -> writeAtOnce(feature, transaction, attempt + 1));
             } else {
                 world.counts.add("transaction is given up");
                 giveUp(transaction);
@@ -141,9 +142,9 @@ final class SimTransactor {
     }
 
     /** Fails only with errors that are not retriable. */
-    private CompletableFuture<Void> sendAll(Transaction transaction) {
+    private CompletableFuture<Void> sendAll(FeatureLoad feature, Transaction transaction) {
         short requestVersion = (short) (version.supportsEpochBump() ? 13 : 11);
-        ZoneSender sender = new ZoneSender(world, new ZoneClient(cluster, random.fork()), id(), requestVersion);
+        FeatureLoad.Sender sender = feature.sender(random.fork(), id(), requestVersion);
         List<CompletableFuture<Long>> sent = new ArrayList<>();
         for (var record : transaction.records()) {
             int sequence = sequences.merge(record.getValue(), 1, Integer::sum) - 1;

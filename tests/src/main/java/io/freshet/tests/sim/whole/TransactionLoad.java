@@ -69,9 +69,9 @@ final class TransactionLoad {
         partitions.forEach(partition -> readers.add(new CommittedReader(cluster, ledger, partition)));
         transactors.forEach(SimTransactor::begin);
         readers.forEach(CommittedReader::fetch);
-        ZoneLoad zones = cluster.zones();
-        if (zones != null) {
-            zones.readCommitted(partitions, ledger);
+        FeatureLoad feature = cluster.feature();
+        if (feature != null) {
+            feature.readCommitted(partitions, ledger);
         }
     }
 

@@ -52,7 +52,7 @@ final class WholeCluster implements Cluster {
     private final Volumes volumes;
     private final List<Settings> settings = new ArrayList<>();
     private final @Nullable Operator operator;
-    private @Nullable ZoneLoad zones;
+    private @Nullable FeatureLoad feature;
 
     WholeCluster(
             long seed,
@@ -137,21 +137,14 @@ final class WholeCluster implements Cluster {
     }
 
     /** Call it before the run starts. */
-    void enableZones(ZoneSabotage sabotage) {
-        zones = new ZoneLoad(this, sabotage);
+    void enable(FeatureLoad load) {
+        feature = load;
     }
 
-    /** Null in a run without zone routing. */
+    /** Null in a run without a feature. */
     @Nullable
-    ZoneLoad zones() {
-        return zones;
-    }
-
-    /** Null while the node accepts no connections. */
-    @Nullable
-    ZoneBroker zoneBroker(int brokerId) {
-        RealStorage broker = serving(brokerId);
-        return broker == null ? null : broker.zoneBroker();
+    FeatureLoad feature() {
+        return feature;
     }
 
     long streamId(TopicPartition partition) {

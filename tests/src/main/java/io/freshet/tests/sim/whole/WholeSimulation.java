@@ -29,41 +29,26 @@ public final class WholeSimulation {
         return run(seed, QuorumSabotage.NONE, Sabotage.NONE, states, mistake, trace);
     }
 
-    /** A run in which clients use the zone readers and relays of their zones. */
-    public static Outcome runWithZones(long seed, StatePool states, @Nullable Consumer<String> trace) {
-        return runWithZones(seed, ZoneSabotage.NONE, states, trace);
-    }
-
     /** A run whose observers are broker-only nodes, which receive only their own segments. */
     public static Outcome runWithBrokerOnlyNodes(long seed, StatePool states, @Nullable Consumer<String> trace) {
-        try {
-            WholeCluster cluster = new WholeCluster(seed, QuorumSabotage.NONE, Sabotage.NONE, states, null, trace);
-            cluster.quorum().useBrokerOnlyNodes(states);
-            return new Course(cluster.quorum(), new RealWorkload(cluster)).run(seed, trace);
-        } finally {
-            states.takeAllBack();
-        }
+        return runWith(cluster -> cluster.quorum().useBrokerOnlyNodes(states), seed, false, states, trace);
     }
 
     /** A run whose WALs are express WALs or have a store of their own. */
-    public static Outcome runOnBuckets(
-            long seed, boolean hasZones, StatePool states, @Nullable Consumer<String> trace) {
-        try {
-            WholeCluster cluster =
-                    new WholeCluster(seed, QuorumSabotage.NONE, Sabotage.NONE, states, null, true, trace);
-            if (hasZones) {
-                cluster.enableZones(ZoneSabotage.NONE);
-            }
-            return new Course(cluster.quorum(), new RealWorkload(cluster)).run(seed, trace);
-        } finally {
-            states.takeAllBack();
-        }
+    public static Outcome runOnBuckets(long seed, StatePool states, @Nullable Consumer<String> trace) {
+        return runWith(cluster -> {}, seed, true, states, trace);
     }
 
-    static Outcome runWithZones(long seed, ZoneSabotage sabotage, StatePool states, @Nullable Consumer<String> trace) {
+    static Outcome runWith(
+            Consumer<WholeCluster> setup,
+            long seed,
+            boolean isOnBuckets,
+            StatePool states,
+            @Nullable Consumer<String> trace) {
         try {
-            WholeCluster cluster = new WholeCluster(seed, QuorumSabotage.NONE, Sabotage.NONE, states, null, trace);
-            cluster.enableZones(sabotage);
+            WholeCluster cluster =
+                    new WholeCluster(seed, QuorumSabotage.NONE, Sabotage.NONE, states, null, isOnBuckets, trace);
+            setup.accept(cluster);
             return new Course(cluster.quorum(), new RealWorkload(cluster)).run(seed, trace);
         } finally {
             states.takeAllBack();

@@ -198,7 +198,7 @@ final class ZoneAudit {
      */
     void requireNothingLeft(Course course, long healthySinceMs) {
         List<ZoneBroker> brokers = cluster.quorum().nodes.stream()
-                .map(node -> cluster.zoneBroker(node.id()))
+                .map(node -> ZoneBroker.of(cluster, node.id()))
                 .filter(Objects::nonNull)
                 .toList();
         for (ZoneBroker broker : brokers) {

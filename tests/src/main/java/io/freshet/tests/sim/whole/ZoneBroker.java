@@ -36,7 +36,7 @@ import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /** One registration's real handlers of Produce and Fetch, with its routes, relay and zone reader, wired as in the shipped broker. */
-final class ZoneBroker {
+final class ZoneBroker implements FeatureLoad.BrokerPart {
     private static final long SWEEP_PERIOD_MS = 15_000;
 
     private final Member member;
@@ -157,6 +157,12 @@ final class ZoneBroker {
         return routes.of(request, request.clientZone(), partition);
     }
 
+    /** Null while the node accepts no connections. */
+    static @Nullable ZoneBroker of(WholeCluster cluster, int brokerId) {
+        RealStorage broker = cluster.serving(brokerId);
+        return broker == null ? null : (ZoneBroker) broker.feature();
+    }
+
     MetadataImage image() {
         return member.run().quorum().image();
     }
@@ -188,7 +194,8 @@ final class ZoneBroker {
         }
     }
 
-    void onImage(MetadataImage image) {
+    @Override
+    public void onImage(MetadataImage image) {
         fetches.onImage(image);
     }
 
@@ -213,7 +220,8 @@ final class ZoneBroker {
         return isClosed;
     }
 
-    void close() {
+    @Override
+    public void close() {
         isClosed = true;
         sweeps.cancel();
         fetches.close();

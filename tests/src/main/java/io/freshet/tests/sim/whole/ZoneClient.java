@@ -51,7 +51,7 @@ final class ZoneClient {
 
     void refresh() {
         ZoneBroker broker =
-                cluster.zoneBroker(random.below(cluster.quorum().nodes.size()));
+                ZoneBroker.of(cluster, random.below(cluster.quorum().nodes.size()));
         if (broker != null && !broker.process().isPaused()) {
             image = broker.image();
             map = broker.map();
@@ -81,7 +81,7 @@ final class ZoneClient {
     private @Nullable SimConnection connection(int brokerId) {
         SimConnection connection = connections.get(brokerId);
         if (connection == null || !connection.isOpen()) {
-            ZoneBroker broker = cluster.zoneBroker(brokerId);
+            ZoneBroker broker = ZoneBroker.of(cluster, brokerId);
             if (broker == null) {
                 return null;
             }

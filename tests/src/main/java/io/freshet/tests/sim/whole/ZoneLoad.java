@@ -3,9 +3,13 @@ package io.freshet.tests.sim.whole;
 
 import io.freshet.broker.config.ZoneSettings;
 import io.freshet.broker.config.ZoneSettings.Routing;
+import io.freshet.broker.partition.Partitions;
+import io.freshet.broker.partition.TransactionVerifier;
+import io.freshet.tests.sim.ProcessStorage;
 import io.freshet.tests.sim.SimRandom;
 import io.freshet.tests.sim.World;
 import io.freshet.tests.sim.quorum.Course;
+import io.freshet.tests.sim.quorum.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -15,7 +19,7 @@ import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /** The settings, clients and faults of a run with zone routing. */
-final class ZoneLoad {
+final class ZoneLoad implements FeatureLoad {
     private static final long PRODUCER_IDS = 10_000;
 
     private final WholeCluster cluster;
@@ -52,8 +56,19 @@ final class ZoneLoad {
         return audit;
     }
 
-    /** @param topic the topic that the ledger tracks */
-    void start(TopicImage topic) {
+    @Override
+    public BrokerPart startBroker(Member member, ProcessStorage storage, Partitions led, TransactionVerifier verifier) {
+        return new ZoneBroker(cluster, this, member, storage, led, verifier);
+    }
+
+    @Override
+    public Sender sender(SimRandom clientRandom, String transactionalId, short produceVersion) {
+        return new ZoneSender(cluster.storage(), new ZoneClient(cluster, clientRandom), transactionalId, produceVersion)
+                ::send;
+    }
+
+    @Override
+    public void start(TopicImage topic) {
         cluster.storage().time.say(cluster.storage().process, () -> settings + " on " + cluster.storage().lanes);
         IntStream.range(0, topic.partitions().size()).forEach(i -> partitions.add(new TopicPartition(topic.name(), i)));
         for (int i = 2 + random.below(2); i > 0; i--) {
@@ -67,7 +82,8 @@ final class ZoneLoad {
         }
     }
 
-    void readCommitted(List<TopicPartition> transactional, TransactionLedger ledger) {
+    @Override
+    public void readCommitted(List<TopicPartition> transactional, TransactionLedger ledger) {
         transactions = ledger;
         transactional.forEach(partition -> read(partition, ledger));
     }
@@ -78,21 +94,22 @@ final class ZoneLoad {
         consumer.fetch();
     }
 
-    void heal() {
+    @Override
+    public void heal() {
         loss.end();
         producers.forEach(ZoneProducer::stop);
     }
 
-    /** Null if all batches are acknowledged. */
-    @Nullable
-    String whoWaits() {
+    @Override
+    public @Nullable String whoWaits() {
         List<ZoneProducer> waiting =
                 producers.stream().filter(producer -> !producer.isDone()).toList();
         return waiting.isEmpty() ? null : "waiting: " + waiting;
     }
 
     /** The cluster has recovered, so the relays must work again. */
-    void writeOnceMore(Course course) {
+    @Override
+    public void writeOnceMore(Course course) {
         cluster.storage().time.runUntilMs(cluster.storage().time.nowMs() + World.MAX_LATE_MS);
         healthySinceMs = cluster.storage().time.wallMs();
         producers.forEach(ZoneProducer::sendBurst);
@@ -100,7 +117,8 @@ final class ZoneLoad {
     }
 
     /** Everything is committed. New consumers read it all through zone readers, and the others reach the end. */
-    void readToEnd(Course course) {
+    @Override
+    public void readToEnd(Course course) {
         partitions.forEach(partition -> read(partition, null));
         course.runUntil(
                 Course.HEAL_LIMIT_MS,
@@ -115,7 +133,8 @@ final class ZoneLoad {
         }
     }
 
-    void requireNothingLeft(Course course) {
+    @Override
+    public void requireNothingLeft(Course course) {
         if (course.isFine()) {
             audit.requireNothingLeft(course, healthySinceMs);
         }

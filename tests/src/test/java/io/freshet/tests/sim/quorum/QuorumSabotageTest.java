@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.metadata.log.MetadataLog;
 import io.freshet.metadata.record.RemoveStreamRecord;
 import io.freshet.metadata.record.TrimStreamRecord;
+import io.freshet.tests.Slow;
 import io.freshet.tests.sim.Outcome;
 import io.freshet.tests.sim.Simulated;
 import io.freshet.tests.sim.StatePool;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Breaks the quorum on purpose, one thing at a time, and counts the seeds until the simulator has seen it. */
 @Simulated
+@Slow.Simulation
+@Slow.Cluster
 class QuorumSabotageTest {
     private static final int MAX_SEEDS = 100;
 

@@ -29,6 +29,8 @@ class QuorumSimulationTest {
     Path directory;
 
     @Test
+    @Slow.Simulation
+    @Slow.Cluster
     void seedsThatFoundABugFindNoneAnyMore() throws IOException {
         try (StatePool states = new StatePool(directory)) {
             for (long seed : recordedSeeds()) {
@@ -38,6 +40,8 @@ class QuorumSimulationTest {
     }
 
     @Test
+    @Slow.Simulation
+    @Slow.Cluster
     void theSameSeedTakesTheSameCourse() {
         try (StatePool states = new StatePool(directory)) {
             for (long seed = 5_000; seed < 5_000 + REPEATED_SEEDS; seed++) {

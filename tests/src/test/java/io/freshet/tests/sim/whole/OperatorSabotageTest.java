@@ -4,6 +4,7 @@ package io.freshet.tests.sim.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.freshet.metadata.log.MetadataLog;
+import io.freshet.tests.Slow;
 import io.freshet.tests.sim.Outcome;
 import io.freshet.tests.sim.Sabotage;
 import io.freshet.tests.sim.Simulated;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Switches off, one at a time, what keeps mistakes of operators from losing records, and counts the seeds until that is seen. */
 @Simulated
+@Slow.Simulation
+@Slow.Storage
 class OperatorSabotageTest {
     private static final int MAX_SEEDS = 30;
 

@@ -3,6 +3,7 @@ package io.freshet.tests.sim.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.Slow;
 import io.freshet.tests.sim.Outcome;
 import io.freshet.tests.sim.Simulated;
 import io.freshet.tests.sim.StatePool;
@@ -13,6 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Mistakes of operators that are refused, or do no harm. */
 @Simulated
+@Slow.Simulation
+@Slow.Storage
 class OperatorSimulationTest {
     @TempDir
     Path directory;

@@ -8,6 +8,7 @@ import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.read.SegmentReader;
+import io.freshet.tests.Slow;
 import io.freshet.tests.sim.Outcome;
 import io.freshet.tests.sim.Sabotage;
 import io.freshet.tests.sim.SimRandom;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Breaks what only the storage engine and the quorum together keep, one thing at a time, and counts the seeds until it is seen. */
 @Simulated
+@Slow.Simulation
+@Slow.Cluster
 class WholeSabotageTest {
     private static final int MAX_SEEDS = 60;
 

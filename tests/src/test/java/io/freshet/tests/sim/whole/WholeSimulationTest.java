@@ -3,6 +3,7 @@ package io.freshet.tests.sim.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.freshet.tests.Slow;
 import io.freshet.tests.sim.FaultCounts;
 import io.freshet.tests.sim.Outcome;
 import io.freshet.tests.sim.Sabotage;
@@ -55,6 +56,8 @@ class WholeSimulationTest {
     }
 
     @Test
+    @Slow.Simulation
+    @Slow.Cluster
     void seedsThatFoundABugFindNoneAnyMore() throws IOException {
         try (StatePool states = new StatePool(directory)) {
             for (long seed : recordedSeeds()) {
@@ -64,6 +67,8 @@ class WholeSimulationTest {
     }
 
     @Test
+    @Slow.Simulation
+    @Slow.Cluster
     void brokerOnlyNodesViolateNothing() {
         FaultCounts counts = new FaultCounts();
         try (StatePool states = new StatePool(directory)) {
@@ -78,6 +83,8 @@ class WholeSimulationTest {
     }
 
     @Test
+    @Slow.Simulation
+    @Slow.Cluster
     void theSameSeedTakesTheSameCourse() {
         try (StatePool states = new StatePool(directory)) {
             for (long seed = 5_000; seed < 5_000 + REPEATED_SEEDS; seed++) {

@@ -10,6 +10,7 @@ import io.freshet.broker.zones.read.OwnedPartition;
 import io.freshet.protocol.RequestHandler;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import io.freshet.storage.StoredRange;
+import io.freshet.tests.Slow;
 import io.freshet.tests.sim.SimProcess;
 import io.freshet.tests.sim.SimRandom;
 import io.freshet.tests.sim.Simulated;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Plants one bug at a time in the paths of zone readers and relays, and requires the simulation to detect it. */
 @Simulated
+@Slow.Simulation
+@Slow.Zones
 class ZoneSabotageTest {
     /** Each test starts at a seed that finds its bug. A change of the product can move that to a later seed. */
     private static final int MAX_SEEDS = 30;
@@ -130,8 +133,8 @@ class ZoneSabotageTest {
     private String firstViolation(long firstSeed, ZoneSabotage sabotage) {
         try (StatePool states = new StatePool(directory)) {
             for (long seed = firstSeed; seed < firstSeed + MAX_SEEDS; seed++) {
-                String violation = WholeSimulation.runWithZones(seed, sabotage, states, null)
-                        .violation();
+                String violation =
+                        ZoneSimulation.run(seed, sabotage, states, null).violation();
                 if (violation != null) {
                     System.out.println("Sabotage found at seed " + seed + ": " + violation);
                     return violation;

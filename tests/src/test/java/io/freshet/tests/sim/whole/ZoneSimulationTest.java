@@ -63,7 +63,7 @@ class ZoneSimulationTest {
     }
 
     private static Outcome run(long seed, StatePool states) {
-        Outcome outcome = WholeSimulation.runWithZones(seed, states, null);
+        Outcome outcome = ZoneSimulation.run(seed, ZoneSabotage.NONE, states, null);
         assertThat(outcome.violation())
                 .as("seed " + seed + " (replay it with bin/freshet-sim --kind zones --seed " + seed + ")")
                 .isNull();

@@ -8,6 +8,7 @@ import io.freshet.broker.link.state.Link;
 import io.freshet.broker.link.state.LinkedTopic;
 import io.freshet.broker.link.state.Links;
 import io.freshet.broker.partition.WriteMode;
+import io.freshet.broker.partition.WriteRules;
 import io.freshet.common.runtime.Scheduler;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +27,14 @@ public final class Copying implements LinkPart {
     public Copying(LinkContext context) {
         this.context = context;
         FeatureContext broker = context.broker();
-        broker.topics()
-                .partitions()
-                .writeRules()
-                .useModes(topic -> modeOf(context.store().current().topic(topic)));
-        broker.topics().partitions().writeRules().useSourceLookup(new SourceOffsets(context));
+        WriteRules rules = broker.topics().partitions().writeRules();
+        rules.useMessages(
+                partition -> partition
+                        + " belongs to a cluster link that does not allow this append now; retry, or see freshet link status",
+                partition -> "A cluster link needs the records of " + partition
+                        + ". See freshet link status, and retry later.");
+        rules.useModes(topic -> modeOf(context.store().current().topic(topic)));
+        rules.useSourceLookup(new SourceOffsets(context));
         broker.endpoints().questions().add(CopyStatuses.SUBJECT, question -> {
             LinkCopier copier = copiers.get(question.parameters().getOrDefault(CopyStatuses.LINK, ""));
             return CompletableFuture.completedFuture(

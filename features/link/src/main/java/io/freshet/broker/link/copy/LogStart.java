@@ -53,7 +53,7 @@ final class LogStart {
         long neededFrom = guard.neededFrom(log.id().topicPartition());
         // A table cannot read past a transaction that never ends, but it must get the records before it.
         long target = mustEmptyLog() && neededFrom >= log.lastStableOffset() ? offset : Math.min(offset, neededFrom);
-        trim = log.trimCopied(target).exceptionally(error -> {
+        trim = log.copy().trim(target).exceptionally(error -> {
             LOG.debug("Failed to advance the log start offset of {} to {}; retrying", log.id(), target, error);
             return null;
         });

@@ -318,7 +318,7 @@ final class PartitionCopy {
 
     private void append(SharedBytes bytes) {
         int sizeBytes = bytes.sizeBytes();
-        CompletableFuture<Long> durable = log.appendCopied(bytes);
+        CompletableFuture<Long> durable = log.copy().append(bytes);
         endOffset = log.logEndOffset();
         lastEpoch = Optional.empty();
         progress.copied(sizeBytes);

@@ -14,6 +14,7 @@ import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Waiting;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ public final class DigestService implements LinkPart {
             var leaders = step.partitions().stream()
                     .map(progress -> channel.leader(id(progress)))
                     .toList();
-            Waits.get(
+            Waiting.forResponse(
                     CompletableFuture.allOf(leaders.toArray(CompletableFuture[]::new))
                             .handle((done, error) -> true),
                     SOURCE_TIMEOUT_MS,

@@ -3,6 +3,7 @@ package io.freshet.broker.link.digest;
 
 import io.freshet.broker.partition.PartitionLog;
 import io.freshet.broker.partition.PartitionQueries;
+import io.freshet.common.runtime.Waiting;
 import io.freshet.storage.StreamLog.StreamRead;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -32,12 +33,12 @@ public record LocalBatches(List<RecordBatch> batches, long endOffset) {
     }
 
     public static LocalBatches await(CompletableFuture<LocalBatches> started) {
-        return Waits.get(started, TIMEOUT_MS, "This cluster's storage");
+        return Waiting.forResponse(started, TIMEOUT_MS, "This cluster's storage");
     }
 
     /** Blocks. Whether a transactional batch below the last stable offset was aborted. */
     public static boolean isAborted(PartitionQueries log, RecordBatch batch) {
-        return Waits.get(
+        return Waiting.forResponse(
                         log.abortedTransactions(batch.baseOffset(), batch.nextOffset()),
                         TIMEOUT_MS,
                         "This cluster's storage")

@@ -9,6 +9,7 @@ import io.freshet.broker.link.digest.SourceBroker.Sequence;
 import io.freshet.broker.link.source.SourceChannel;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Waiting;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -209,7 +210,7 @@ public final class RemoteBroker implements SourceBroker {
     private AbstractResponse send(AbstractRequest.Builder<?> request, Collection<TopicPartition> partitions) {
         var response = channel.send(node, 0, request);
         try {
-            return Waits.get(response, timeoutMs, "Broker " + node.id() + " of the source")
+            return Waiting.forResponse(response, timeoutMs, "Broker " + node.id() + " of the source")
                     .responseBody();
         } catch (FreshetException e) {
             response.cancel(false);

@@ -3,36 +3,30 @@ package io.freshet.broker.link.follow;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Waiting;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
 /** Waits for the results of admin requests. */
 final class Calls {
     static final int TIMEOUT_MS = 10_000;
 
+    private static final Waiting.Errors ERRORS = new Waiting.Errors(
+            ErrorKind.UNAVAILABLE,
+            "The request timed out",
+            "The broker is shutting down",
+            cause -> new FreshetException(ErrorKind.UNAVAILABLE, String.valueOf(cause.getMessage()), cause));
+
     private Calls() {}
 
     /** UNAVAILABLE, with the request's error as its cause, if it fails. */
     static <T> T await(Future<T> result) {
-        try {
-            return result.get(2L * TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw new FreshetException(ErrorKind.UNAVAILABLE, String.valueOf(cause.getMessage()), cause);
-        } catch (TimeoutException e) {
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "The request timed out", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FreshetException(ErrorKind.UNAVAILABLE, "The broker is shutting down", e);
-        }
+        return Waiting.get(result, Duration.ofMillis(2L * TIMEOUT_MS), ERRORS);
     }
 
     /** Returns the successful results and passes the others to {@code onFailure}. */

@@ -13,15 +13,16 @@ import io.freshet.broker.link.state.LinkedTopic;
 import io.freshet.broker.link.state.Links;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.LogLimiter;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,7 +56,6 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupPositions {
     private static final Logger LOG = LoggerFactory.getLogger(GroupPositions.class);
-    private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** librdkafka reads this as "look it up again". After a rebalance, it would reset a partition with -1 despite the error. */
     private static final long UNKNOWN_OFFSET = -1000;
@@ -65,7 +65,7 @@ final class GroupPositions {
     private final FeatureContext broker;
     private final GroupPasses passes;
     private final Map<List<String>, Predicate<String>> matchers = new ConcurrentHashMap<>();
-    private volatile long nextWarningNs;
+    private final LogLimiter warnings = new LogLimiter(Duration.ofSeconds(10));
 
     /** The outcome for one link, and the topics of that link that a request has. */
     private record Compared(Link link, Map<String, LinkedTopic> topics, GroupOutcome outcome) {
@@ -82,7 +82,6 @@ final class GroupPositions {
         this.store = context.store();
         this.broker = context.broker();
         this.passes = passes;
-        nextWarningNs = broker.services().clock().nanoTime();
     }
 
     void register() {
@@ -295,9 +294,7 @@ final class GroupPositions {
 
     private void warn(Compared compared, String topic, boolean isKnown) {
         GroupOutcome outcome = compared.outcome;
-        long nowNs = broker.services().clock().nanoTime();
-        if (nowNs - nextWarningNs >= 0) {
-            nextWarningNs = nowNs + WARNING_INTERVAL_NS;
+        if (warnings.tryAcquire(broker.services().clock().nanoTime())) {
             LOG.warn(
                     "Group {} {} in topic {} of link {}. If the source is gone, switch and finish the topic. {}",
                     outcome.group(),

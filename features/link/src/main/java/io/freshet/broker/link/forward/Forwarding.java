@@ -11,6 +11,8 @@ import io.freshet.broker.partition.Partition;
 import io.freshet.broker.produce.ForwardedWrite;
 import io.freshet.broker.produce.WriteRouter;
 import io.freshet.common.runtime.Clock;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -36,6 +38,7 @@ final class Forwarding implements WriteRouter {
     private final LinkStore store;
     private final Source source;
     private final Clock clock;
+    private final Counter heldRequests;
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean isFailing;
     private volatile Holding holding;
@@ -58,10 +61,11 @@ final class Forwarding implements WriteRouter {
         }
     }
 
-    Forwarding(LinkStore store, Source source, Clock clock) {
+    Forwarding(LinkStore store, Source source, Clock clock, MeterRegistry meters) {
         this.store = store;
         this.source = source;
         this.clock = clock;
+        heldRequests = meters.counter("freshet.link.held.requests");
         holding = Holding.of(store.current());
     }
 
@@ -84,6 +88,11 @@ final class Forwarding implements WriteRouter {
     public boolean isHeld(String name) {
         LinkedTopic topic = store.current().topic(name);
         return topic != null && (holdsWrites(topic) || (topic.phase() == Phase.COPYING && isFull() && !isFailing));
+    }
+
+    @Override
+    public void onHeld() {
+        heldRequests.increment();
     }
 
     @Override
@@ -169,7 +178,7 @@ final class Forwarding implements WriteRouter {
         try {
             write.requireSendable().run();
             // The source may not know the batch by its producer, if the feed wrote it there before a return.
-            var known = write.log().durableDuplicate(write.records().firstBatch());
+            var known = write.log().copy().durableDuplicate(write.records().firstBatch());
             if (known.isPresent()) {
                 return CompletableFuture.completedFuture(Outcome.duplicate(known.get(), write.log()));
             }

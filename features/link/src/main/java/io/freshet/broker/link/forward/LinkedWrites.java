@@ -32,7 +32,8 @@ public final class LinkedWrites implements LinkPart {
                         .thenCompose(writer -> writer.send(write, topic.sourceTopicId()))
                         .exceptionally(error -> Outcome.of(error, false))
                         .thenApply(outcome -> count(broker.services().meters(), link, write, outcome)),
-                broker.services().clock());
+                broker.services().clock(),
+                broker.services().meters());
         broker.topics().writeRouter().accept(forwarding);
         broker.endpoints()
                 .questions()

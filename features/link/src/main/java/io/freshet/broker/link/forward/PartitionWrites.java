@@ -162,7 +162,7 @@ final class PartitionWrites {
     synchronized WriteStatus status(Partition current, LinkedTopic seen) {
         boolean isDrained = Forwarding.holdsWrites(seen)
                 && queue.isEmpty()
-                && (seen.phase().isCopied() || current.idleEndOffset().isPresent());
+                && (seen.phase().isCopied() || current.copy().idleEndOffset().isPresent());
         observe(current);
         long nowNs = clock.nanoTime();
         return new WriteStatus(

@@ -51,7 +51,7 @@ public final class SourceChannel implements AutoCloseable {
 
     private record Lookup(long atNs, CompletableFuture<Topic> topic) {}
 
-    private SourceChannel(Link link, AdminClientConfig config, Clock clock) {
+    private SourceChannel(Link link, String purpose, AdminClientConfig config, Clock clock) {
         this.link = link;
         this.clock = clock;
         for (String address : config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG)) {
@@ -62,7 +62,7 @@ public final class SourceChannel implements AutoCloseable {
             }
             bootstrap.add(new Node(-1, host, port));
         }
-        connections = new SourceConnections(config, clock);
+        connections = new SourceConnections("freshet-link-" + purpose + "-" + link.name(), config, clock);
     }
 
     /**
@@ -71,9 +71,7 @@ public final class SourceChannel implements AutoCloseable {
      * @param purpose one word for the name of the thread
      */
     public static SourceChannel open(Sources sources, Link link, String purpose, Clock clock) {
-        SourceChannel channel = new SourceChannel(link, new AdminClientConfig(sources.clientSettings(link)), clock);
-        channel.connections.start("freshet-link-" + purpose + "-" + link.name());
-        return channel;
+        return new SourceChannel(link, purpose, new AdminClientConfig(sources.clientSettings(link)), clock);
     }
 
     /** False if the link's address or settings have changed, so that the channel must be replaced. */

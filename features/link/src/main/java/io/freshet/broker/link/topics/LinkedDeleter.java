@@ -84,7 +84,7 @@ record LinkedDeleter(LinkContext context, SourceCalls calls, SourcePurges purges
                     }
                     return purges.delete(topic, log, offset);
                 })
-                .thenCompose(done -> log.trimCopied(offset));
+                .thenCompose(done -> log.copy().trim(offset));
     }
 
     /** The client's own credentials are not at fault. */

@@ -90,7 +90,8 @@ class ForwardingTest {
                 sent.add(new Sent(write.records(), new CompletableFuture<>()));
                 return sent.getLast().outcome;
             },
-            clock);
+            clock,
+            new SimpleMeterRegistry());
     private final ProduceHandler handler = new ProduceHandler(
             new AppendTargets(
                     new LedPartitions<>(

@@ -10,14 +10,20 @@ import java.util.concurrent.CompletableFuture;
  * continuation may block.
  */
 public interface BrokerCalls {
-    /** What a request is about. Its ordinal is sent, so add new subjects at the end. */
+    /** What a request is about. Its number is sent, and never changes. */
     enum Subject {
-        RELAY,
-        WATCH,
-        LOCATE,
-        FORWARD,
-        PING,
-        QUOTA
+        RELAY(0),
+        WATCH(1),
+        LOCATE(2),
+        FORWARD(3),
+        PING(4),
+        QUOTA(5);
+
+        final byte number;
+
+        Subject(int number) {
+            this.number = (byte) number;
+        }
     }
 
     /** Serves the requests of one subject. */

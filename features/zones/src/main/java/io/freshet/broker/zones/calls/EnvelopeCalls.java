@@ -11,11 +11,13 @@ import io.freshet.common.FreshetException;
 import io.freshet.metadata.log.PeerRequests;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
+import io.freshet.rpc.EnvelopeProtocol;
+import io.freshet.rpc.ErrorCodes;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
@@ -32,8 +34,8 @@ import org.slf4j.LoggerFactory;
 /** Carries {@link BrokerCalls} in ENVELOPE requests on the inter-broker listener, which require {@code ClusterAction}. */
 public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EnvelopeCalls.class);
-    /** The first byte of a request. Other envelopes begin with JSON or with the marker of commands. */
-    private static final byte MARKER = 2;
+    /** This protocol counts the error kinds from 0. */
+    private static final int ERROR_CODE_OFFSET = 1;
     /** An upper bound for the request header and the other fields of an envelope. */
     private static final int ENVELOPE_BYTES = 256;
     /** The code of a response whose data are the kind and message of the handler's exception. */
@@ -42,8 +44,7 @@ public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
     private final IntFunction<Optional<Node>> brokers;
     private final Supplier<PeerRequests> connections;
     private final int maxRequestBytes;
-    private final Map<Integer, Handler> handlers = new ConcurrentHashMap<>();
-    private final Set<CompletableFuture<ByteBuffer>> inFlight = ConcurrentHashMap.newKeySet();
+    private final Map<Byte, Handler> handlers = new ConcurrentHashMap<>();
     /** The client has one connection per node ID, so each target gets an ID of its own. */
     private final Map<Target, Node> nodes = new HashMap<>();
 
@@ -76,13 +77,11 @@ public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
     }
 
     @Override
-    @SuppressWarnings("EnumOrdinal")
     public void serve(Subject subject, Handler handler) {
-        handlers.put(subject.ordinal(), handler);
+        handlers.put(subject.number, handler);
     }
 
     @Override
-    @SuppressWarnings("EnumOrdinal")
     public CompletableFuture<ByteBuffer> call(int brokerId, Subject subject, ByteBuffer request) {
         if (request.remaining() > maxRequestBytes) {
             // The broker would close the connection, which fails all other calls on it.
@@ -91,16 +90,13 @@ public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
                     "A request to broker " + brokerId + " has " + request.remaining() + " bytes, and the maximum is "
                             + maxRequestBytes + "; increase socket.request.max.bytes"));
         }
-        ByteBuffer data = ByteBuffer.allocate(2 + request.remaining())
-                .put(MARKER)
-                .put((byte) subject.ordinal())
-                .put(request.duplicate())
-                .flip();
-        return send(brokerId, brokers.apply(brokerId).orElse(null), subject, data);
+        EnvelopeRequest.Builder envelope =
+                EnvelopeProtocol.BROKER_CALL.wrap(List.of(ByteBuffer.wrap(new byte[] {subject.number}), request));
+        return send(brokerId, brokers.apply(brokerId).orElse(null), subject, envelope);
     }
 
     private synchronized CompletableFuture<ByteBuffer> send(
-            int brokerId, @Nullable Node broker, Subject subject, ByteBuffer data) {
+            int brokerId, @Nullable Node broker, Subject subject, EnvelopeRequest.Builder envelope) {
         if (broker == null || isClosed) {
             return CompletableFuture.failedFuture(new FreshetException(
                     ErrorKind.UNAVAILABLE, "Broker " + brokerId + " is currently unreachable; retry"));
@@ -111,17 +107,12 @@ public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
         Node node = nodes.computeIfAbsent(
                 new Target(broker.host(), broker.port(), subject),
                 target -> new Node(nodes.size(), target.host, target.port));
-        CompletableFuture<ByteBuffer> result = requests.send(
-                        node, new EnvelopeRequest.Builder(data, new byte[0], new byte[0]))
-                .handle((response, error) -> {
-                    if (error != null) {
-                        throw notDelivered(brokerId, error);
-                    }
-                    return read((EnvelopeResponse) response, brokerId);
-                });
-        inFlight.add(result);
-        result.whenComplete((body, error) -> inFlight.remove(result));
-        return result;
+        return requests.send(node, envelope).handle((response, error) -> {
+            if (error != null) {
+                throw notDelivered(brokerId, error);
+            }
+            return read((EnvelopeResponse) response, brokerId);
+        });
     }
 
     /** Only a failed authentication is not a {@link FreshetException}, and it precedes the request. */
@@ -140,7 +131,8 @@ public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
         }
         if (response.error() == HANDLER_FAILED && data != null && data.hasRemaining()) {
             throw new FreshetException(
-                    ErrorKind.values()[data.get()], UTF_8.decode(data).toString());
+                    ErrorCodes.kindOf(data.get() + ERROR_CODE_OFFSET),
+                    UTF_8.decode(data).toString());
         }
         if (response.error() == Errors.CLUSTER_AUTHORIZATION_FAILED) {
             throw new FreshetException(
@@ -154,17 +146,17 @@ public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
     }
 
     private void handle(KafkaRequest request, RequestHandler others) {
-        ByteBuffer data = ((EnvelopeRequest) request.body()).requestData();
-        if (data.remaining() < 2 || data.get(data.position()) != MARKER) {
+        EnvelopeRequest envelope = (EnvelopeRequest) request.body();
+        if (envelope.requestData().remaining() < 2 || !EnvelopeProtocol.BROKER_CALL.matches(envelope)) {
             others.handle(request);
             return;
         }
-        Handler handler = handlers.getOrDefault((int) data.get(data.position() + 1), body -> {
+        ByteBuffer data = EnvelopeProtocol.BROKER_CALL.unwrap(envelope);
+        Handler handler = handlers.getOrDefault(data.get(), body -> {
             throw new FreshetException(
                     ErrorKind.INVALID, "Unknown subject; make sure that all nodes run the same version");
         });
-        CompletableFuture<EnvelopeResponse> result = CompletableFuture.completedFuture(
-                        data.slice(data.position() + 2, data.remaining() - 2))
+        CompletableFuture<EnvelopeResponse> result = CompletableFuture.completedFuture(data.slice())
                 .thenCompose(handler::handle)
                 .handle((body, error) -> error == null ? success(body) : failure(FreshetException.of(error)));
         Replies.whenDone(request, result, response -> response);
@@ -178,7 +170,6 @@ public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
         return new EnvelopeResponse(data, Errors.NONE);
     }
 
-    @SuppressWarnings("EnumOrdinal")
     private static EnvelopeResponse failure(FreshetException error) {
         if (error.kind() == ErrorKind.INTERNAL) {
             LOG.error("Unexpected error while handling a request from another broker", error);
@@ -186,7 +177,7 @@ public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
         ByteBuffer message = UTF_8.encode(String.valueOf(error.getMessage()));
         return new EnvelopeResponse(
                 ByteBuffer.allocate(1 + message.remaining())
-                        .put((byte) error.kind().ordinal())
+                        .put((byte) (ErrorCodes.codeOf(error.kind()) - ERROR_CODE_OFFSET))
                         .put(message)
                         .flip(),
                 HANDLER_FAILED);
@@ -202,7 +193,5 @@ public final class EnvelopeCalls implements BrokerCalls, AutoCloseable {
         if (opened != null) {
             opened.close();
         }
-        inFlight.forEach(call -> call.completeExceptionally(
-                new FreshetException(ErrorKind.INDETERMINATE, "This broker shut down before the response arrived")));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.zones.read;
 
+import io.freshet.rpc.WireReader;
 import java.nio.ByteBuffer;
 
 /** Asks the owner whether an offset of a subscription is valid, and where the records from there on are. */
@@ -12,23 +13,24 @@ record LocateRequest(int readerId, SessionId session, int handle, int inlineByte
     record Query(long offset, long endOffset, boolean isReadCommitted, int lastFetchedEpoch) {}
 
     ByteBuffer encode() {
-        return session.write(Wire.Out.request().number(readerId))
-                .number(handle)
-                .number(inlineBytes)
-                .number(query.offset())
-                .number(query.endOffset() - query.offset())
-                .flag(query.isReadCommitted())
-                .number(query.lastFetchedEpoch() + 1L)
-                .finish();
+        return session.write(MessageFields.requestWriter().writeUnsigned(readerId))
+                .writeUnsigned(handle)
+                .writeUnsigned(inlineBytes)
+                .writeUnsigned(query.offset())
+                .writeUnsigned(query.endOffset() - query.offset())
+                .writeBoolean(query.isReadCommitted())
+                .writeUnsigned(query.lastFetchedEpoch() + 1L)
+                .written();
     }
 
     static LocateRequest decode(ByteBuffer message) {
-        Wire.In in = Wire.In.request(message);
-        return new LocateRequest(in.integer(), SessionId.read(in), in.integer(), in.integer(), readQuery(in));
+        WireReader in = MessageFields.requestReader(message);
+        return new LocateRequest(
+                in.readUnsignedInt(), SessionId.read(in), in.readUnsignedInt(), in.readUnsignedInt(), readQuery(in));
     }
 
-    private static Query readQuery(Wire.In in) {
-        long offset = in.number();
-        return new Query(offset, offset + in.number(), in.flag(), (int) (in.number() - 1));
+    private static Query readQuery(WireReader in) {
+        long offset = in.readUnsigned();
+        return new Query(offset, offset + in.readUnsigned(), in.readBoolean(), (int) (in.readUnsigned() - 1));
     }
 }

@@ -2,6 +2,8 @@
 package io.freshet.broker.zones.read;
 
 import io.freshet.broker.partition.PartitionQueries.EpochEnd;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -28,33 +30,32 @@ sealed interface LocateResponse {
     record Diverged(EpochEnd end) implements LocateResponse {}
 
     default ByteBuffer encode() {
-        Wire.Out out = new Wire.Out();
+        WireWriter out = new WireWriter();
         if (this instanceof Found found) {
-            out.number(FOUND)
-                    .number(found.rewriteCount())
-                    .extents(found.extents())
-                    .number(found.stableEndOffset());
-            out.aborted(found.aborted(), found.stableEndOffset());
+            out.writeUnsigned(FOUND).writeUnsigned(found.rewriteCount());
+            new MessageFields().writeExtents(out, found.extents());
+            out.writeUnsigned(found.stableEndOffset());
+            MessageFields.writeAborted(out, found.aborted(), found.stableEndOffset());
         } else if (this instanceof OutOfRange range) {
-            out.number(OUT_OF_RANGE).number(range.logStartOffset());
+            out.writeUnsigned(OUT_OF_RANGE).writeUnsigned(range.logStartOffset());
         } else {
             EpochEnd end = ((Diverged) this).end();
-            out.number(DIVERGED).number(end.leaderEpoch()).number(end.endOffset());
+            out.writeUnsigned(DIVERGED).writeUnsigned(end.leaderEpoch()).writeUnsigned(end.endOffset());
         }
-        return out.finish();
+        return out.written();
     }
 
     static LocateResponse decode(ByteBuffer message) {
-        Wire.In in = new Wire.In(message);
-        int kind = in.integer();
+        WireReader in = MessageFields.reader(message);
+        int kind = in.readUnsignedInt();
         if (kind != FOUND) {
             return kind == DIVERGED
-                    ? new Diverged(new EpochEnd(in.integer(), in.number()))
-                    : new OutOfRange(in.number());
+                    ? new Diverged(new EpochEnd(in.readUnsignedInt(), in.readUnsigned()))
+                    : new OutOfRange(in.readUnsigned());
         }
-        long rewriteCount = in.number();
-        List<Extent> extents = in.extents();
-        long stableEndOffset = in.number();
-        return new Found(rewriteCount, extents, stableEndOffset, in.aborted(stableEndOffset));
+        long rewriteCount = in.readUnsigned();
+        List<Extent> extents = new MessageFields().readExtents(in);
+        long stableEndOffset = in.readUnsigned();
+        return new Found(rewriteCount, extents, stableEndOffset, MessageFields.readAborted(in, stableEndOffset));
     }
 }

@@ -3,7 +3,9 @@ package io.freshet.broker.zones.read;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.LogLimiter;
 import io.micrometer.core.instrument.Counter;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,14 +23,13 @@ final class ReaderContext {
     static final int INLINE_BYTES = 20 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(ZoneReader.class);
-    private static final int WARNING_PERIOD_MS = 30_000;
 
     final ZoneReader.Parts parts;
     final Steps steps;
     final TailCache cache;
     final Slots slots;
+    private final LogLimiter warnings = new LogLimiter(Duration.ofSeconds(30));
     private long storePausedUntilMs;
-    private long quietUntilMs;
 
     ReaderContext(ZoneReader.Parts parts) {
         this.parts = parts;
@@ -36,7 +37,6 @@ final class ReaderContext {
         this.cache = new TailCache(parts.cacheBytes(), this::nowMs);
         this.slots = new Slots(parts, steps, cache);
         this.storePausedUntilMs = nowMs();
-        this.quietUntilMs = nowMs();
         failures("leader");
         failures("store");
     }
@@ -74,8 +74,7 @@ final class ReaderContext {
 
     private void report(String peer, String message, Throwable error) {
         failures(peer).increment();
-        if (nowMs() >= quietUntilMs) {
-            quietUntilMs = nowMs() + WARNING_PERIOD_MS;
+        if (warnings.tryAcquire(parts.clock().nanoTime())) {
             LOG.warn("{}: {}", message, FreshetException.of(error).getMessage());
         }
     }

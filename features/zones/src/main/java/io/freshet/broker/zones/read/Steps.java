@@ -4,29 +4,31 @@ package io.freshet.broker.zones.read;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Scheduler;
-import java.util.Queue;
+import io.freshet.common.runtime.SerialTasks;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs tasks one at a time and in order, on another executor. A task holds this object's monitor unless it is {@link #unlocked}. */
+/** The {@link SerialTasks} of a zone reader or an owner. A task holds this object's monitor unless it is {@link #unlocked}. */
 final class Steps implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(Steps.class);
 
-    private final Executor executor;
     private final Scheduler scheduler;
-    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger count = new AtomicInteger();
+    private final SerialTasks tasks;
 
     /** @param executor may reject tasks only when it is shutting down */
     Steps(Executor executor, Scheduler scheduler) {
-        this.executor = executor;
+        this.tasks = new SerialTasks(drain -> {
+            try {
+                executor.execute(drain);
+            } catch (RejectedExecutionException e) {
+                LOG.debug("Discarded a task during shutdown", e);
+            }
+        });
         this.scheduler = scheduler;
     }
 
@@ -40,24 +42,7 @@ final class Steps implements Executor {
     }
 
     void unlocked(Runnable task) {
-        tasks.add(task);
-        if (count.getAndIncrement() == 0) {
-            try {
-                executor.execute(this::drain);
-            } catch (RejectedExecutionException e) {
-                LOG.debug("Discarded a task during shutdown", e);
-            }
-        }
-    }
-
-    private void drain() {
-        do {
-            try {
-                tasks.remove().run();
-            } catch (RuntimeException | Error e) {
-                LOG.error("A task for zone readers failed", e);
-            }
-        } while (count.decrementAndGet() > 0);
+        tasks.execute(task);
     }
 
     void after(long delayMs, Runnable task) {

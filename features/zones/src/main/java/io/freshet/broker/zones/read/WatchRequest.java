@@ -3,6 +3,8 @@ package io.freshet.broker.zones.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.TopicIdPartition;
@@ -23,41 +25,41 @@ record WatchRequest(
     record Added(int handle, PartitionKey key) {}
 
     ByteBuffer encode() {
-        Wire.Out out = session.write(Wire.Out.request().number(readerId));
-        return out.number(sequence)
-                .number(inlineBytes)
-                .list(added, next -> write(out, next))
-                .list(removed, handle -> out.number(handle))
-                .finish();
+        WireWriter out = session.write(MessageFields.requestWriter().writeUnsigned(readerId));
+        return out.writeUnsigned(sequence)
+                .writeUnsigned(inlineBytes)
+                .writeUnsignedList(added, next -> write(out, next))
+                .writeUnsignedList(removed, handle -> out.writeUnsigned(handle))
+                .written();
     }
 
-    private static void write(Wire.Out out, Added added) {
+    private static void write(WireWriter out, Added added) {
         TopicIdPartition id = added.key().id();
-        out.number(added.handle())
-                .number(id.topicId().getMostSignificantBits())
-                .number(id.topicId().getLeastSignificantBits())
-                .number(id.partition())
-                .bytes(UTF_8.encode(id.topic()))
-                .number(added.key().leaderEpoch());
+        out.writeUnsigned(added.handle())
+                .writeUnsigned(id.topicId().getMostSignificantBits())
+                .writeUnsigned(id.topicId().getLeastSignificantBits())
+                .writeUnsigned(id.partition())
+                .writeUnsignedBytes(UTF_8.encode(id.topic()))
+                .writeUnsigned(added.key().leaderEpoch());
     }
 
     static WatchRequest decode(ByteBuffer message) {
-        Wire.In in = Wire.In.request(message);
+        WireReader in = MessageFields.requestReader(message);
         return new WatchRequest(
-                in.integer(),
+                in.readUnsignedInt(),
                 SessionId.read(in),
-                in.number(),
-                in.integer(),
-                in.list(() -> read(in)),
-                in.list(in::integer));
+                in.readUnsigned(),
+                in.readUnsignedInt(),
+                in.readUnsignedList(() -> read(in)),
+                in.readUnsignedList(in::readUnsignedInt));
     }
 
-    private static Added read(Wire.In in) {
-        int handle = in.integer();
+    private static Added read(WireReader in) {
+        int handle = in.readUnsignedInt();
         TopicIdPartition id = new TopicIdPartition(
-                new Uuid(in.number(), in.number()),
-                in.integer(),
-                UTF_8.decode(in.bytes()).toString());
-        return new Added(handle, new PartitionKey(id, in.integer()));
+                new Uuid(in.readUnsigned(), in.readUnsigned()),
+                in.readUnsignedInt(),
+                UTF_8.decode(in.readUnsignedBytes()).toString());
+        return new Added(handle, new PartitionKey(id, in.readUnsignedInt()));
     }
 }

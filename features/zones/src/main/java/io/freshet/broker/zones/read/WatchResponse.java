@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.zones.read;
 
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import io.freshet.storage.SegmentCheckpoint.AbortedTransaction;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -42,13 +44,14 @@ record WatchResponse(SessionId session, List<Update> updates, List<Integer> clos
             boolean isIncomplete) {}
 
     ByteBuffer encode() {
-        Wire.Out out = session.write(new Wire.Out());
-        return out.list(updates, update -> write(out, update))
-                .list(closed, handle -> out.number(handle))
-                .finish();
+        WireWriter out = session.write(new WireWriter());
+        MessageFields fields = new MessageFields();
+        return out.writeUnsignedList(updates, update -> write(out, fields, update))
+                .writeUnsignedList(closed, handle -> out.writeUnsigned(handle))
+                .written();
     }
 
-    private static void write(Wire.Out out, Update update) {
+    private static void write(WireWriter out, MessageFields fields, Update update) {
         List<AbortedTransaction> aborted = update.aborted();
         int flags = (update.streamId() == UNCHANGED ? 0 : HAS_STREAM)
                 | (update.logStartOffset() == UNCHANGED ? 0 : HAS_LOG_START)
@@ -57,41 +60,47 @@ record WatchResponse(SessionId session, List<Update> updates, List<Integer> clos
                 | (update.unstableOffsets() == 0 ? 0 : HAS_UNSTABLE)
                 | (update.isIncomplete() ? IS_INCOMPLETE : 0)
                 | (aborted == null ? ABORTED_UNKNOWN : aborted.isEmpty() ? 0 : HAS_ABORTED);
-        out.number(update.handle()).number(flags);
+        out.writeUnsigned(update.handle()).writeUnsigned(flags);
         write(out, flags & HAS_STREAM, update.streamId());
         write(out, flags & HAS_LOG_START, update.logStartOffset());
         write(out, flags & HAS_REWRITES, update.rewriteCount());
-        out.extents(update.extents());
+        fields.writeExtents(out, update.extents());
         write(out, flags & HAS_SKIPPED, update.skippedOffsets());
         write(out, flags & HAS_UNSTABLE, update.unstableOffsets());
         if (aborted != null && !aborted.isEmpty()) {
-            out.aborted(aborted, 0);
+            MessageFields.writeAborted(out, aborted, 0);
         }
     }
 
-    private static void write(Wire.Out out, int flag, long value) {
+    private static void write(WireWriter out, int flag, long value) {
         if (flag != 0) {
-            out.number(value);
+            out.writeUnsigned(value);
         }
     }
 
     static WatchResponse decode(ByteBuffer message) {
-        Wire.In in = new Wire.In(message);
-        return new WatchResponse(SessionId.read(in), in.list(() -> read(in)), in.list(in::integer));
+        WireReader in = MessageFields.reader(message);
+        MessageFields fields = new MessageFields();
+        return new WatchResponse(
+                SessionId.read(in),
+                in.readUnsignedList(() -> read(in, fields)),
+                in.readUnsignedList(in::readUnsignedInt));
     }
 
-    private static Update read(Wire.In in) {
-        int handle = in.integer();
-        int flags = in.integer();
+    private static Update read(WireReader in, MessageFields fields) {
+        int handle = in.readUnsignedInt();
+        int flags = in.readUnsignedInt();
         return new Update(
                 handle,
-                (flags & HAS_STREAM) == 0 ? UNCHANGED : in.number(),
-                (flags & HAS_LOG_START) == 0 ? UNCHANGED : in.number(),
-                (flags & HAS_REWRITES) == 0 ? UNCHANGED : in.number(),
-                in.extents(),
-                (flags & HAS_SKIPPED) == 0 ? 0 : in.number(),
-                (flags & HAS_UNSTABLE) == 0 ? 0 : in.number(),
-                (flags & ABORTED_UNKNOWN) != 0 ? null : (flags & HAS_ABORTED) == 0 ? List.of() : in.aborted(0),
+                (flags & HAS_STREAM) == 0 ? UNCHANGED : in.readUnsigned(),
+                (flags & HAS_LOG_START) == 0 ? UNCHANGED : in.readUnsigned(),
+                (flags & HAS_REWRITES) == 0 ? UNCHANGED : in.readUnsigned(),
+                fields.readExtents(in),
+                (flags & HAS_SKIPPED) == 0 ? 0 : in.readUnsigned(),
+                (flags & HAS_UNSTABLE) == 0 ? 0 : in.readUnsigned(),
+                (flags & ABORTED_UNKNOWN) != 0
+                        ? null
+                        : (flags & HAS_ABORTED) == 0 ? List.of() : MessageFields.readAborted(in, 0),
                 (flags & IS_INCOMPLETE) != 0);
     }
 }

@@ -4,9 +4,10 @@ package io.freshet.broker.zones.relay;
 import io.freshet.broker.api.DelegatingRequest;
 import io.freshet.broker.produce.ProducePart;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.LogLimiter;
 import io.freshet.protocol.KafkaRequest;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.slf4j.Logger;
@@ -18,12 +19,10 @@ import org.slf4j.LoggerFactory;
  */
 final class AcksZeroRequests {
     private static final Logger LOG = LoggerFactory.getLogger(AcksZeroRequests.class);
-    private static final long WARNING_PERIOD_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final ProduceSplit.Topics topics;
 
-    private boolean hasWarned;
-    private long warnedNs;
+    private final LogLimiter warnings = new LogLimiter(Duration.ofSeconds(10));
 
     AcksZeroRequests(ProduceSplit.Topics topics) {
         this.topics = topics;
@@ -64,17 +63,8 @@ final class AcksZeroRequests {
     }
 
     private void warn(KafkaRequest request, String reason) {
-        if (isWarningDue(request.receivedNanos())) {
+        if (warnings.tryAcquire(request.receivedNanos())) {
             LOG.warn("Records with acks=0 from {} may be lost: {}", request.connectionId(), reason);
         }
-    }
-
-    private synchronized boolean isWarningDue(long nowNs) {
-        if (hasWarned && nowNs - warnedNs < WARNING_PERIOD_NS) {
-            return false;
-        }
-        hasWarned = true;
-        warnedNs = nowNs;
-        return true;
     }
 }

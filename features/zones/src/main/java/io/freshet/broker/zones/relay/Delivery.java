@@ -5,6 +5,7 @@ import io.freshet.common.ErrorKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** The messages for one owner that a relay collected together, each behind its length of four bytes. Confined to the relay. */
@@ -30,7 +31,13 @@ final class Delivery {
             next.message().parts().forEach(part -> bytes.add(part.view()));
         }
         this.sizeBytes = bytes.stream().mapToInt(ByteBuffer::remaining).sum();
-        this.checksum = Wire.checksum(bytes);
+        this.checksum = checksumOf(bytes);
+    }
+
+    static int checksumOf(List<ByteBuffer> buffers) {
+        CRC32C crc = new CRC32C();
+        buffers.forEach(buffer -> crc.update(buffer.duplicate()));
+        return (int) crc.getValue();
     }
 
     int ownerId() {

@@ -6,6 +6,7 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.BackingMemory;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.protocol.net.PooledBytes;
+import io.freshet.rpc.WireReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,14 +19,14 @@ record ReceivedBytes(PooledBytes pooled, BackingMemory backing) implements Share
 
     /** Returns the lengths of the messages, or throws CORRUPT. */
     List<Integer> verify(int checksum) {
-        ByteBuffer in = view();
-        if (Wire.checksum(List.of(in)) != checksum) {
+        WireReader in = new WireReader("relay delivery", view());
+        if (Delivery.checksumOf(List.of(view())) != checksum) {
             throw new FreshetException(ErrorKind.CORRUPT, "The checksum of the relayed bytes does not match");
         }
         List<Integer> lengths = new ArrayList<>();
         do {
-            lengths.add(Wire.readRaw(in, in.getInt()).remaining());
-        } while (in.hasRemaining());
+            lengths.add(in.readRaw(in.readInt()).remaining());
+        } while (in.remaining() > 0);
         return lengths;
     }
 

@@ -3,8 +3,10 @@ package io.freshet.broker.zones.relay;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.LogLimiter;
 import io.freshet.common.runtime.Scheduler;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,7 +36,6 @@ public final class Relay {
     private static final int STRICT_TIMEOUT_MS = 10_000;
 
     private static final long AVOID_STORE_NS = TimeUnit.SECONDS.toNanos(10);
-    private static final long WARNING_PERIOD_NS = TimeUnit.SECONDS.toNanos(10);
     private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
 
     private final RelayParts parts;
@@ -43,6 +44,7 @@ public final class Relay {
     private final Serial serial;
     private final RelayPacer pacer;
     private final RelayObjects objects;
+    private final LogLimiter warnings = new LogLimiter(Duration.ofSeconds(10));
     private final Map<Integer, AtomicLong> heldByOwner = new ConcurrentHashMap<>();
     private final AtomicLong heldBytes = new AtomicLong();
     private final Deque<Outgoing> open = new ArrayDeque<>();
@@ -54,7 +56,6 @@ public final class Relay {
     private Scheduler.@Nullable Cancellable timer;
     private long timerDueNs;
     private long avoidsStoreUntilNs;
-    private long nextWarningNs;
     private boolean isStopping;
 
     public Relay(RelayParts parts, Supplier<RelayPolicy> policy, RelayObserver observer) {
@@ -66,7 +67,6 @@ public final class Relay {
         long nowNs = parts.clock().nanoTime();
         this.pacer = new RelayPacer(nowNs);
         this.avoidsStoreUntilNs = nowNs;
-        this.nextWarningNs = nowNs;
     }
 
     /**
@@ -241,8 +241,7 @@ public final class Relay {
         if (failure == RelayObserver.Failure.PUT || failure == RelayObserver.Failure.GET) {
             avoidsStoreUntilNs = nowNs + AVOID_STORE_NS;
         }
-        if (nowNs - nextWarningNs >= 0) {
-            nextWarningNs = nowNs + WARNING_PERIOD_NS;
+        if (warnings.tryAcquire(nowNs)) {
             LOG.warn("Error while relaying records to broker {} ({}): {}", ownerId, failure, reason);
         }
     }

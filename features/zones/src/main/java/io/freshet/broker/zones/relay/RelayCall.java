@@ -3,6 +3,8 @@ package io.freshet.broker.zones.relay;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,52 +50,55 @@ record RelayCall(
     record Range(long objectNumber, long position, int readTimeoutMs) {}
 
     ByteBuffer encode() {
-        Wire out = new Wire()
-                .number(VERSION)
-                .number(session.relayId)
-                .number(session.relayEpoch)
-                .number(session.number)
-                .number(ownerEpoch)
-                .number(resultsReceived)
-                .flag(hasLostResults)
-                .flag(offer != null);
+        WireWriter out = new WireWriter()
+                .writeVarlong(VERSION)
+                .writeVarlong(session.relayId)
+                .writeVarlong(session.relayEpoch)
+                .writeVarlong(session.number)
+                .writeVarlong(ownerEpoch)
+                .writeVarlong(resultsReceived)
+                .writeVarBoolean(hasLostResults)
+                .writeVarBoolean(offer != null);
         if (offer != null) {
             Range range = offer.range;
-            out.number(offer.sequence)
-                    .number(offer.sizeBytes)
-                    .number(offer.checksum)
-                    .flag(range != null);
+            out.writeVarlong(offer.sequence)
+                    .writeVarlong(offer.sizeBytes)
+                    .writeVarlong(offer.checksum)
+                    .writeVarBoolean(range != null);
             if (range != null) {
-                out.number(range.objectNumber).number(range.position).number(range.readTimeoutMs);
+                out.writeVarlong(range.objectNumber)
+                        .writeVarlong(range.position)
+                        .writeVarlong(range.readTimeoutMs);
             }
-            out.raw(offer.bytes);
+            out.writeRaw(offer.bytes);
         }
-        return out.finish();
+        return out.written();
     }
 
-    /** The result refers to {@code in}. */
-    static RelayCall decode(ByteBuffer in) {
-        int version = Wire.readInt(in);
+    /** The result refers to {@code bytes}. */
+    static RelayCall decode(ByteBuffer bytes) {
+        WireReader in = new WireReader("relay call", bytes);
+        int version = in.readVarint();
         if (version != VERSION) {
             throw new FreshetException(
                     ErrorKind.INVALID, "Unknown version " + version + " of a relay call; upgrade this broker");
         }
         return new RelayCall(
-                new Session(Wire.readInt(in), Wire.readLong(in), Wire.readLong(in)),
-                Wire.readLong(in),
-                Wire.readLong(in),
-                Wire.readFlag(in),
-                Wire.readFlag(in) ? decodeOffer(in) : null);
+                new Session(in.readVarint(), in.readVarlong(), in.readVarlong()),
+                in.readVarlong(),
+                in.readVarlong(),
+                in.readVarBoolean(),
+                in.readVarBoolean() ? decodeOffer(in) : null);
     }
 
-    private static Offer decodeOffer(ByteBuffer in) {
-        long sequence = Wire.readLong(in);
-        int sizeBytes = Wire.readInt(in);
-        int checksum = Wire.readInt(in);
-        if (!Wire.readFlag(in)) {
-            return new Offer(sequence, sizeBytes, checksum, null, List.of(Wire.readRaw(in, sizeBytes)));
+    private static Offer decodeOffer(WireReader in) {
+        long sequence = in.readVarlong();
+        int sizeBytes = in.readVarint();
+        int checksum = in.readVarint();
+        if (!in.readVarBoolean()) {
+            return new Offer(sequence, sizeBytes, checksum, null, List.of(in.readRaw(sizeBytes)));
         }
-        Range range = new Range(Wire.readLong(in), Wire.readLong(in), Wire.readInt(in));
+        Range range = new Range(in.readVarlong(), in.readVarlong(), in.readVarint());
         return new Offer(sequence, sizeBytes, checksum, range, List.of());
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.zones.relay;
 
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,29 +23,30 @@ record RelayReply(long ownerEpoch, long nextSequence, boolean isUnreadable, long
     record Result(long message, @Nullable ByteBuffer bytes) {}
 
     ByteBuffer encode() {
-        Wire out = new Wire()
-                .number(ownerEpoch)
-                .number(nextSequence)
-                .flag(isUnreadable)
-                .number(firstResult);
+        WireWriter out = new WireWriter()
+                .writeVarlong(ownerEpoch)
+                .writeVarlong(nextSequence)
+                .writeVarBoolean(isUnreadable)
+                .writeVarlong(firstResult);
         long previous = 0;
         for (Result result : results) {
-            out.number(result.message - previous).bytes(result.bytes);
+            out.writeVarlong(result.message - previous).writeVarBytes(result.bytes);
             previous = result.message;
         }
-        return out.finish();
+        return out.written();
     }
 
-    static RelayReply decode(ByteBuffer in) {
-        long ownerEpoch = Wire.readLong(in);
-        long nextSequence = Wire.readLong(in);
-        boolean isUnreadable = Wire.readFlag(in);
-        long firstResult = Wire.readLong(in);
+    static RelayReply decode(ByteBuffer bytes) {
+        WireReader in = new WireReader("relay response", bytes);
+        long ownerEpoch = in.readVarlong();
+        long nextSequence = in.readVarlong();
+        boolean isUnreadable = in.readVarBoolean();
+        long firstResult = in.readVarlong();
         List<Result> results = new ArrayList<>();
         long message = 0;
-        while (in.hasRemaining()) {
-            message += Wire.readLong(in);
-            results.add(new Result(message, Wire.readBytes(in)));
+        while (in.remaining() > 0) {
+            message += in.readVarlong();
+            results.add(new Result(message, in.readVarBytes()));
         }
         return new RelayReply(ownerEpoch, nextSequence, isUnreadable, firstResult, results);
     }

@@ -9,6 +9,8 @@ import io.freshet.common.FreshetException;
 import io.freshet.common.buffer.BackingMemory;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -56,28 +58,28 @@ final class RelayedRequest implements KafkaRequest {
      * @param shares the number of messages that share the request's frame
      */
     static RelayMessage encode(KafkaRequest request, ProduceRequestData data, int relayId, int shares) {
-        Wire head = new Wire()
-                .number(request.header().apiVersion())
-                .text(request.header().clientId())
-                .text(relayId + "/" + request.connectionId())
-                .bytes(ByteBuffer.wrap(request.clientAddress().getAddress()))
-                .text(request.principal().getPrincipalType())
-                .text(request.principal().getName())
-                .text(request.listenerName())
-                .number(request.context().securityProtocol.id)
-                .text(request.clientZone())
-                .text(data.transactionalId())
-                .number(data.acks() == 0 ? 1 : data.acks()) // the relay needs the outcome
-                .number(data.timeoutMs())
-                .number(data.topicData().size());
+        WireWriter head = new WireWriter()
+                .writeVarlong(request.header().apiVersion())
+                .writeVarString(request.header().clientId())
+                .writeVarString(relayId + "/" + request.connectionId())
+                .writeVarBytes(ByteBuffer.wrap(request.clientAddress().getAddress()))
+                .writeVarString(request.principal().getPrincipalType())
+                .writeVarString(request.principal().getName())
+                .writeVarString(request.listenerName())
+                .writeVarlong(request.context().securityProtocol.id)
+                .writeVarString(request.clientZone())
+                .writeVarString(data.transactionalId())
+                .writeVarlong(data.acks() == 0 ? 1 : data.acks()) // the relay needs the outcome
+                .writeVarlong(data.timeoutMs())
+                .writeVarlong(data.topicData().size());
         List<SharedBytes> parts = new ArrayList<>();
         for (TopicProduceData topic : data.topicData()) {
-            head.text(topic.name())
-                    .number(topic.topicId().getMostSignificantBits())
-                    .number(topic.topicId().getLeastSignificantBits())
-                    .number(topic.partitionData().size());
+            head.writeVarString(topic.name())
+                    .writeVarlong(topic.topicId().getMostSignificantBits())
+                    .writeVarlong(topic.topicId().getLeastSignificantBits())
+                    .writeVarlong(topic.partitionData().size());
             for (PartitionProduceData partition : topic.partitionData()) {
-                encode(head.number(partition.index()), partition.records());
+                encode(head.writeVarlong(partition.index()), partition.records());
                 if (partition.records() instanceof MemoryRecords records) {
                     parts.add(request.retainedPart(records.buffer()));
                 }
@@ -85,23 +87,23 @@ final class RelayedRequest implements KafkaRequest {
         }
         int recordBytes = parts.stream().mapToInt(SharedBytes::sizeBytes).sum();
         BackingMemory frame = parts.isEmpty() ? null : parts.get(0).backing();
-        ByteBuffer fields = new Wire().bytes(head.finish()).finish();
+        ByteBuffer fields = new WireWriter().writeVarBytes(head.written()).written();
         parts.add(0, SharedBytes.unpooled(fields));
         int heldBytes = fields.capacity() + (frame == null ? recordBytes : frame.sizeBytes() / shares);
         return new RelayMessage(parts, recordBytes, heldBytes);
     }
 
-    private static void encode(Wire head, @Nullable BaseRecords records) {
+    private static void encode(WireWriter head, @Nullable BaseRecords records) {
         if (records instanceof RejectedBatch batch) {
-            head.number(REJECTED)
-                    .number(batch.error().code())
-                    .text(batch.message())
-                    .number(batch.producerId())
-                    .number(batch.producerEpoch())
-                    .number(batch.sequence())
-                    .flag(batch.isSplittable());
+            head.writeVarlong(REJECTED)
+                    .writeVarlong(batch.error().code())
+                    .writeVarString(batch.message())
+                    .writeVarlong(batch.producerId())
+                    .writeVarlong(batch.producerEpoch())
+                    .writeVarlong(batch.sequence())
+                    .writeVarBoolean(batch.isSplittable());
         } else {
-            head.number(records instanceof MemoryRecords ? records.sizeInBytes() : NO_RECORDS);
+            head.writeVarlong(records instanceof MemoryRecords ? records.sizeInBytes() : NO_RECORDS);
         }
     }
 
@@ -109,31 +111,31 @@ final class RelayedRequest implements KafkaRequest {
     RelayedRequest(SharedBytes message, long receivedNanos) {
         this.message = message;
         this.receivedNanos = receivedNanos;
-        ByteBuffer records = message.view();
-        ByteBuffer head = requireNonNull(Wire.readBytes(records));
-        short version = (short) Wire.readInt(head);
+        WireReader records = new WireReader("relayed request", message.view());
+        WireReader head = new WireReader("relayed request", requireNonNull(records.readVarBytes()));
+        short version = (short) head.readVarint();
         this.context = new RequestContext(
-                new RequestHeader(ApiKeys.PRODUCE, version, Wire.readText(head), 0),
-                Wire.readText(head),
-                address(requireNonNull(Wire.readBytes(head))),
-                new KafkaPrincipal(Wire.readText(head), Wire.readText(head)),
-                new ListenerName(Wire.readText(head)),
-                SecurityProtocol.forId((short) Wire.readInt(head)),
+                new RequestHeader(ApiKeys.PRODUCE, version, head.readVarString(), 0),
+                head.readVarString(),
+                address(requireNonNull(head.readVarBytes())),
+                new KafkaPrincipal(head.readVarString(), head.readVarString()),
+                new ListenerName(head.readVarString()),
+                SecurityProtocol.forId((short) head.readVarint()),
                 ClientInformation.EMPTY,
                 false);
-        this.clientZone = Wire.readText(head);
+        this.clientZone = head.readVarString();
         ProduceRequestData data = new ProduceRequestData()
-                .setTransactionalId(Wire.readNullableText(head))
-                .setAcks((short) Wire.readInt(head))
-                .setTimeoutMs(Wire.readInt(head));
-        for (int topics = Wire.readInt(head); topics > 0; topics--) {
+                .setTransactionalId(head.readNullableVarString())
+                .setAcks((short) head.readVarint())
+                .setTimeoutMs(head.readVarint());
+        for (int topics = head.readVarint(); topics > 0; topics--) {
             TopicProduceData topic = new TopicProduceData()
-                    .setName(Wire.readText(head))
-                    .setTopicId(new Uuid(Wire.readLong(head), Wire.readLong(head)));
-            for (int partitions = Wire.readInt(head); partitions > 0; partitions--) {
+                    .setName(head.readVarString())
+                    .setTopicId(new Uuid(head.readVarlong(), head.readVarlong()));
+            for (int partitions = head.readVarint(); partitions > 0; partitions--) {
                 topic.partitionData()
                         .add(new PartitionProduceData()
-                                .setIndex(Wire.readInt(head))
+                                .setIndex(head.readVarint())
                                 .setRecords(decodeRecords(head, records)));
             }
             data.topicData().add(topic);
@@ -141,18 +143,18 @@ final class RelayedRequest implements KafkaRequest {
         this.body = new ProduceRequest(data, version);
     }
 
-    private static @Nullable BaseRecords decodeRecords(ByteBuffer head, ByteBuffer records) {
-        int sizeBytes = Wire.readInt(head);
+    private static @Nullable BaseRecords decodeRecords(WireReader head, WireReader records) {
+        int sizeBytes = head.readVarint();
         if (sizeBytes == REJECTED) {
             return new RejectedBatch(
-                    Errors.forCode((short) Wire.readInt(head)),
-                    Wire.readText(head),
-                    Wire.readLong(head),
-                    (short) Wire.readInt(head),
-                    Wire.readInt(head),
-                    Wire.readFlag(head));
+                    Errors.forCode((short) head.readVarint()),
+                    head.readVarString(),
+                    head.readVarlong(),
+                    (short) head.readVarint(),
+                    head.readVarint(),
+                    head.readVarBoolean());
         }
-        return sizeBytes == NO_RECORDS ? null : MemoryRecords.readableRecords(Wire.readRaw(records, sizeBytes));
+        return sizeBytes == NO_RECORDS ? null : MemoryRecords.readableRecords(records.readRaw(sizeBytes));
     }
 
     private static InetAddress address(ByteBuffer encoded) {

@@ -3,6 +3,8 @@ package io.freshet.broker.zones.relay;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.rpc.WireReader;
+import io.freshet.rpc.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,19 +28,24 @@ final class RelayedResponses {
     private RelayedResponses() {}
 
     static ByteBuffer encode(ProduceRequestData request, ProduceResponseData response, short version) {
-        Wire out = new Wire().flag(true);
+        WireWriter out = new WireWriter().writeVarBoolean(true);
         for (TopicProduceData topic : request.topicData()) {
             TopicProduceResponse results = response.responses().find(topic.name(), topic.topicId());
             if (results == null || !isSuccess(topic, results)) {
                 ByteBuffer whole =
                         MessageUtil.toByteBufferAccessor(response, version).buffer();
-                return new Wire().flag(false).raw(List.of(whole)).finish();
+                return new WireWriter()
+                        .writeVarBoolean(false)
+                        .writeRaw(List.of(whole))
+                        .written();
             }
             for (PartitionProduceResponse result : results.partitionResponses()) {
-                out.number(result.baseOffset()).number(result.logAppendTimeMs()).number(result.logStartOffset());
+                out.writeVarlong(result.baseOffset())
+                        .writeVarlong(result.logAppendTimeMs())
+                        .writeVarlong(result.logStartOffset());
             }
         }
-        return out.finish();
+        return out.written();
     }
 
     private static boolean isSuccess(TopicProduceData topic, TopicProduceResponse response) {
@@ -50,15 +57,16 @@ final class RelayedResponses {
                                         == topic.partitionData().get(i).index());
     }
 
-    static ProduceResponseData decode(ProduceRequestData request, ByteBuffer in, short version) {
-        if (!Wire.readFlag(in)) {
-            return new ProduceResponseData(new ByteBufferAccessor(in), version);
+    static ProduceResponseData decode(ProduceRequestData request, ByteBuffer bytes, short version) {
+        WireReader in = new WireReader("relayed produce response", bytes);
+        if (!in.readVarBoolean()) {
+            return new ProduceResponseData(new ByteBufferAccessor(in.readRaw(in.remaining())), version);
         }
         return forEachPartition(
                 request,
-                result -> result.setBaseOffset(Wire.readLong(in))
-                        .setLogAppendTimeMs(Wire.readLong(in))
-                        .setLogStartOffset(Wire.readLong(in)));
+                result -> result.setBaseOffset(in.readVarlong())
+                        .setLogAppendTimeMs(in.readVarlong())
+                        .setLogStartOffset(in.readVarlong()));
     }
 
     /** Producers take NOT_LEADER_OR_FOLLOWER to mean that nothing was appended, so only {@link Relay}'s definite failure gets it. */

@@ -3,6 +3,7 @@ package io.freshet.broker.zones.relay;
 
 import io.freshet.broker.config.ZoneSettings;
 import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.produce.ProduceHandler.FeatureStage;
 import io.freshet.broker.zones.context.ZoneContext;
 import io.freshet.broker.zones.context.ZonePart;
 import io.freshet.broker.zones.map.Route;
@@ -20,7 +21,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,7 +57,7 @@ public final class Relays implements ZonePart {
                 KafkaServerConfig.Limits.defaults().requestMemoryBytes() / 4);
         RelayObserver meters = new Meters();
         this.relay = new Relay(parts, this::policy, meters);
-        broker.endpoints().kafka().wrap(ApiKeys.PRODUCE, ordinary -> {
+        broker.topics().produceStages().accept(FeatureStage.RELAY, ordinary -> {
             new RelayReceiver(parts, message -> ProduceRelay.serve(message, ordinary, parts.clock()), meters);
             return new ProduceRelay(
                     parts.brokerId(),

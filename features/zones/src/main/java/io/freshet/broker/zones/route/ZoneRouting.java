@@ -3,13 +3,16 @@ package io.freshet.broker.zones.route;
 
 import io.freshet.broker.api.ApiRouter;
 import io.freshet.broker.api.DelegatingRequest;
+import io.freshet.broker.produce.ProduceHandler.FeatureStage;
 import io.freshet.broker.zones.context.ZoneContext;
 import io.freshet.broker.zones.context.ZonePart;
 import io.freshet.broker.zones.map.Routes;
 import io.freshet.broker.zones.map.ZoneMap;
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.protocol.RequestHandler;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -46,8 +49,9 @@ public final class ZoneRouting implements ZonePart {
                         request.clientZone(),
                         request.listenerName(),
                         rackConsumers.contains(request)));
-        beforeResponse(
+        UnaryOperator<RequestHandler> produce = routing(
                 ApiKeys.PRODUCE, ProduceResponse.class, (request, response) -> hints.rewrite(request, response.data()));
+        context.broker().topics().produceStages().accept(FeatureStage.ROUTING, produce);
         beforeResponse(ApiKeys.FETCH, FetchResponse.class, (request, response) -> {
             hints.rewrite(request, response.data());
             onFetch(request, response);
@@ -78,7 +82,11 @@ public final class ZoneRouting implements ZonePart {
     }
 
     private <R> void beforeResponse(ApiKeys api, Class<R> type, BiConsumer<KafkaRequest, R> action) {
-        router.wrap(api, next -> request -> {
+        router.wrap(api, routing(api, type, action));
+    }
+
+    private <R> UnaryOperator<RequestHandler> routing(ApiKeys api, Class<R> type, BiConsumer<KafkaRequest, R> action) {
+        return next -> request -> {
             if (!routes.isEnabled()) {
                 next.handle(request);
                 return;
@@ -106,7 +114,7 @@ public final class ZoneRouting implements ZonePart {
                     }
                 }
             });
-        });
+        };
     }
 
     @Override

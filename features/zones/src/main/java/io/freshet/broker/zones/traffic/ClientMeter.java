@@ -2,6 +2,7 @@
 package io.freshet.broker.zones.traffic;
 
 import io.freshet.broker.api.DelegatingRequest;
+import io.freshet.broker.produce.ProduceHandler.FeatureStage;
 import io.freshet.broker.traffic.TopicTraffic;
 import io.freshet.broker.traffic.TrafficByTopic;
 import io.freshet.broker.zones.context.ZoneContext;
@@ -10,10 +11,11 @@ import io.freshet.broker.zones.map.ZoneMap;
 import io.freshet.broker.zones.meter.ZoneBytes;
 import io.freshet.broker.zones.meter.ZoneBytes.Kind;
 import io.freshet.protocol.KafkaRequest;
+import io.freshet.protocol.RequestHandler;
 import io.micrometer.core.instrument.Gauge;
-import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -56,9 +58,10 @@ public final class ClientMeter {
                     context.broker().topics().traffic());
             Gauge.builder("freshet.zone.routing.enabled", () -> context.routes().isOn() ? 1 : 0)
                     .register(context.broker().services().meters());
-            for (ApiKeys api : List.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.SHARE_FETCH)) {
-                context.broker().endpoints().kafka().wrap(api, next -> request -> next.handle(meter.metered(request)));
-            }
+            UnaryOperator<RequestHandler> metering = next -> request -> next.handle(meter.metered(request));
+            context.broker().topics().produceStages().accept(FeatureStage.METERING, metering);
+            context.broker().endpoints().kafka().wrap(ApiKeys.FETCH, metering);
+            context.broker().endpoints().kafka().wrap(ApiKeys.SHARE_FETCH, metering);
         }
         return () -> {};
     }

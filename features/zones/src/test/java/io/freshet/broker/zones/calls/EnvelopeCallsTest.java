@@ -36,6 +36,9 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.network.PlaintextChannelBuilder;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.EnvelopeRequest;
+import org.apache.kafka.common.requests.EnvelopeResponse;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +103,38 @@ class EnvelopeCallsTest {
     }
 
     @Test
+    void subjectsAndErrorKindsKeepTheirReleasedNumbers() {
+        List<String> subjects = List.of("RELAY", "WATCH", "LOCATE", "FORWARD", "PING", "QUOTA");
+        List<String> kinds = List.of(
+                "UNAVAILABLE",
+                "THROTTLED",
+                "FENCED",
+                "INDETERMINATE",
+                "MISSING",
+                "INVALID",
+                "DENIED",
+                "CORRUPT",
+                "INTERNAL");
+        BrokerCalls broker = start(Rights.ALL);
+        subjects.forEach(name -> broker.serve(Subject.valueOf(name), request -> {
+            throw new FreshetException(ErrorKind.valueOf(kinds.get(request.get())), name);
+        }));
+        try (PeerRequests requests = connect()) {
+            for (int kind = 0; kind < kinds.size(); kind++) {
+                int subject = kind % subjects.size();
+                ByteBuffer data = ByteBuffer.wrap(new byte[] {2, (byte) subject, (byte) kind});
+                EnvelopeResponse response = (EnvelopeResponse) requests.send(
+                                requireNonNull(nodes.get(1)),
+                                new EnvelopeRequest.Builder(data, new byte[0], new byte[0]))
+                        .join();
+
+                assertThat(response.error()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+                assertThat(response.responseData()).isEqualTo(UTF_8.encode((char) kind + subjects.get(subject)));
+            }
+        }
+    }
+
+    @Test
     void followsABrokerToItsNewAddress() {
         for (String process : List.of("old", "new")) {
             start(Rights.ALL).serve(Subject.RELAY, request -> CompletableFuture.completedFuture(UTF_8.encode(process)));
@@ -140,14 +175,13 @@ class EnvelopeCallsTest {
     private EnvelopeCalls calls(ApiRouter router) {
         router.registerUnlisted(ApiKeys.ENVELOPE, request -> request.disconnect("not a call"));
         return new EnvelopeCalls(
-                router,
-                id -> Optional.ofNullable(nodes.get(id)),
-                () -> {
-                    PlaintextChannelBuilder connections = new PlaintextChannelBuilder(null);
-                    connections.configure(Map.of());
-                    return PeerRequests.openUnlisted(connections, "zones-0", 16, Clock.system());
-                },
-                MAX_FRAME_BYTES);
+                router, id -> Optional.ofNullable(nodes.get(id)), EnvelopeCallsTest::connect, MAX_FRAME_BYTES);
+    }
+
+    private static PeerRequests connect() {
+        PlaintextChannelBuilder connections = new PlaintextChannelBuilder(null);
+        connections.configure(Map.of());
+        return PeerRequests.openUnlisted(connections, "zones-0", 16, Clock.system());
     }
 
     private record AllBut(AclOperation denied) implements Rights {

@@ -1,34 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.wal.s3;
+package io.freshet.common.runtime;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jctools.queues.MpscUnboundedArrayQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks one at a time, in order, on the threads of another executor, and after each run of them a round: the lane's duty
- * cycle. What only tasks and rounds touch needs no lock. Any thread may hand in tasks; nothing runs while nobody does.
+ * Runs tasks one at a time and in order on another executor, so that the state they share needs no lock. An optional round runs whenever the
+ * queue has been drained. A failed task is logged. The queue is unbounded, so callers must limit their tasks. Thread-safe.
  */
-final class SerialTasks implements Executor {
+public final class SerialTasks implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(SerialTasks.class);
-    private static final int QUEUE_CHUNK = 64;
     private static final int IDLE = 0;
     private static final int ACTIVE = 1;
     private static final int ACTIVE_AND_WOKEN = 2;
 
     private final Executor executor;
-    private final MpscUnboundedArrayQueue<Runnable> tasks = new MpscUnboundedArrayQueue<>(QUEUE_CHUNK);
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger state = new AtomicInteger(IDLE);
     private Runnable round = () -> {};
 
-    SerialTasks(Executor executor) {
+    /** @param executor may reject a task only during shutdown, because no task runs after a rejection */
+    public SerialTasks(Executor executor) {
         this.executor = executor;
     }
 
     /** Called within a task: {@code newRound} runs from now on. */
-    void setRound(Runnable newRound) {
+    public void setRound(Runnable newRound) {
         round = newRound;
     }
 
@@ -38,8 +39,8 @@ final class SerialTasks implements Executor {
         wake();
     }
 
-    /** Sees to it that a round begins after this call. */
-    void wake() {
+    /** Ensures that a round begins after this call. */
+    public void wake() {
         while (true) {
             int seen = state.get();
             if (seen == ACTIVE_AND_WOKEN) {
@@ -70,7 +71,7 @@ final class SerialTasks implements Executor {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            LOG.error("A task of the S3 WAL failed", e);
+            LOG.error("A serial task failed", e);
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.cli.http;
+package io.freshet.cli.table;
 
+import io.freshet.cli.http.HttpLogin;
 import io.freshet.table.catalog.CatalogAddress;
 
 /** How commands reach a cluster's catalog of tables. Apart from {@link HttpLogin}, since most commands run without the libraries of tables. */

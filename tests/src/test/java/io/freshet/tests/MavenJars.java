@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.freshet.tests.link;
+package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.tests.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

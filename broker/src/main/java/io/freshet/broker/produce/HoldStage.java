@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.produce;
+
+import io.freshet.broker.api.Replies;
+import io.freshet.common.runtime.Scheduler;
+import io.freshet.protocol.KafkaRequest;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+
+/** Holds requests while a WAL is full, a partition moves, or the {@link WriteRouter} holds a topic. Thread-safe. */
+final class HoldStage {
+    private static final long ROUTER_POLL_MS = 5;
+
+    private final AppendTargets partitions;
+    private final Scheduler scheduler;
+    private final AppendStage next;
+    private final HeldRequests<VerifiedRequest> held;
+
+    // Changed under this object's lock.
+    private boolean isOverloaded;
+    private boolean isMoving;
+    private volatile boolean isRouterHolding;
+
+    HoldStage(AppendTargets partitions, Scheduler scheduler, AppendStage next) {
+        this.partitions = partitions;
+        this.scheduler = scheduler;
+        this.next = next;
+        this.held = new HeldRequests<>(scheduler, call -> call.request().connectionId(), this::mustWait, next::handle);
+    }
+
+    void handle(KafkaRequest request, Verified verified) {
+        if (!isRouterHolding && partitions.isRouterHolding()) {
+            startPollingRouter();
+        }
+        VerifiedRequest call = new VerifiedRequest(request, verified);
+        if (!held.hold(call, call.deadlineNanos())) {
+            next.handle(call);
+        } else if (isRouterHolding) {
+            partitions.onHeld();
+        }
+    }
+
+    synchronized void overloaded(boolean isOverloadedNow) {
+        isOverloaded = isOverloadedNow;
+        lookAgain();
+    }
+
+    synchronized void moving(boolean isMovingNow) {
+        isMoving = isMovingNow;
+        lookAgain();
+    }
+
+    private synchronized void startPollingRouter() {
+        if (!isRouterHolding) {
+            // First, because other threads skip this method once they see the flag.
+            held.overloaded(true);
+            isRouterHolding = true;
+            scheduler.schedule(ROUTER_POLL_MS, this::pollRouter);
+        }
+    }
+
+    private synchronized void pollRouter() {
+        isRouterHolding = partitions.isRouterHolding();
+        lookAgain();
+        if (isRouterHolding) {
+            scheduler.schedule(ROUTER_POLL_MS, this::pollRouter);
+        }
+    }
+
+    /** Whether the request appends to a stream whose lane has no room, or to a partition that is on the move. */
+    private boolean mustWait(VerifiedRequest call) {
+        for (TopicProduceData topic : call.body().data().topicData()) {
+            String name = partitions.topicOf(topic.name(), topic.topicId());
+            for (PartitionProduceData partition : topic.partitionData()) {
+                if (name != null && partitions.mustWait(new TopicPartition(name, partition.index()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** What requests wait for may be over by the clock alone. */
+    private synchronized void lookAgain() {
+        held.overloaded(isOverloaded || isMoving || isRouterHolding);
+    }
+
+    void expire(long nowNanos) {
+        for (VerifiedRequest late : held.expired(nowNanos, next::recordTimeout)) {
+            Replies.fail(
+                    late.request(),
+                    new TimeoutException(
+                            "The request timed out while it waited for uploads to catch up, or for a partition or linked topic to move. No records were appended; retry."));
+        }
+        lookAgain();
+    }
+}
