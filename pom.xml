@@ -21,19 +21,24 @@
     <module>objectstore</module>
     <module>wal</module>
     <module>storage</module>
+    <module>rpc</module>
     <module>metadata</module>
     <module>protocol</module>
-    <module>console</module>
+    <module>http</module>
     <module>broker</module>
+    <module>command</module>
+    <module>features/console</module>
     <module>features/cost</module>
     <module>features/link</module>
-    <module>features/registry</module>
+    <module>features/schemas</module>
+    <module>features/schemas/api</module>
+    <module>features/schemas/formats</module>
+    <module>features/schemas/registry</module>
     <module>features/tables</module>
+    <module>features/tables/api</module>
+    <module>features/tables/engine</module>
     <module>features/zones</module>
     <module>server</module>
-    <module>schema</module>
-    <module>registry</module>
-    <module>table</module>
     <module>recovery</module>
     <module>cli</module>
     <module>bin/tools</module>
@@ -134,26 +139,26 @@
       </dependency>
 
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-common</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-objectstore</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-wal</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-protocol</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.freshet</groupId><artifactId>freshet-console</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
-      <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-cost</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-link</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-registry</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-zones</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-tables</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-schemas</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-schemas-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-tables-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-command</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-recovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.freshet</groupId><artifactId>freshet-cli</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.freshet</groupId><artifactId>freshet-schema</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.freshet</groupId><artifactId>freshet-schema</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
-      <dependency><groupId>io.freshet</groupId><artifactId>freshet-registry</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.freshet</groupId><artifactId>freshet-table</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-schemas-formats</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-schemas-formats</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-schemas-registry</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.freshet</groupId><artifactId>freshet-tables-engine</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
@@ -395,6 +400,7 @@
         <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>${spotless.version}</version>
         <configuration>
           <java>
+            <includes><include>src/*/java/**/*.java</include></includes>
             <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>
             <removeUnusedImports/>
             <importOrder/>

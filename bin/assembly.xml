@@ -39,8 +39,8 @@
         <exclude>*:pom</exclude>
         <exclude>io.freshet:freshet-tools</exclude>
         <exclude>io.freshet:freshet-launcher</exclude>
-        <exclude>io.freshet:freshet-registry</exclude>
-        <exclude>io.freshet:freshet-schema</exclude>
+        <exclude>io.freshet:freshet-schemas-registry</exclude>
+        <exclude>io.freshet:freshet-schemas-formats</exclude>
         <exclude>org.apache.iceberg:*</exclude>
         <exclude>dev.failsafe:*</exclude>
         <exclude>commons-io:*</exclude>
@@ -75,8 +75,8 @@
       <outputDirectory>lib/table</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
-        <include>io.freshet:freshet-registry</include>
-        <include>io.freshet:freshet-schema</include>
+        <include>io.freshet:freshet-schemas-registry</include>
+        <include>io.freshet:freshet-schemas-formats</include>
         <include>org.apache.iceberg:*</include>
         <include>dev.failsafe:*</include>
         <include>commons-io:*</include>

@@ -17,7 +17,7 @@
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-storage</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-metadata</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-protocol</artifactId></dependency>
-    <dependency><groupId>io.freshet</groupId><artifactId>freshet-console</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-http</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
     <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId></dependency>

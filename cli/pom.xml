@@ -17,15 +17,21 @@
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-metadata</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId></dependency>
-    <dependency><groupId>io.freshet</groupId><artifactId>freshet-registry</artifactId></dependency>
-    <dependency><groupId>io.freshet</groupId><artifactId>freshet-table</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-schemas-registry</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-tables-engine</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-recovery</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-command</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-console</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-cost</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-link</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-schemas</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-tables</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-zones</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>
 </project>

@@ -12,6 +12,7 @@
   <name>Freshet: metadata</name>
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-common</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-rpc</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId></dependency>

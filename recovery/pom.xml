@@ -18,9 +18,10 @@
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-metadata</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-server</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-tables-api</artifactId></dependency>
     <!-- Only for EntryNames. `freshet storage` runs without lib/table, so Iceberg must not be on this class path. -->
     <dependency>
-      <groupId>io.freshet</groupId><artifactId>freshet-table</artifactId>
+      <groupId>io.freshet</groupId><artifactId>freshet-tables-engine</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>

@@ -12,11 +12,6 @@
   <name>Freshet: server</name>
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
-    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-cost</artifactId></dependency>
-    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-link</artifactId></dependency>
-    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-registry</artifactId></dependency>
-    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-zones</artifactId></dependency>
-    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-tables</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -39,6 +39,40 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The system tests, simulations and benchmarks of features need this module's harness and the distribution. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/main/java</root>
+                <root>${project.basedir}/../features/console/src/harness/java</root>
+                <root>${project.basedir}/../features/cost/src/harness/java</root>
+                <root>${project.basedir}/../features/link/src/harness/java</root>
+                <root>${project.basedir}/../features/schemas/src/harness/java</root>
+                <root>${project.basedir}/../features/tables/src/harness/java</root>
+                <root>${project.basedir}/../features/zones/src/harness/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../features/console/src/system/java</root>
+                <root>${project.basedir}/../features/cost/src/system/java</root>
+                <root>${project.basedir}/../features/link/src/system/java</root>
+                <root>${project.basedir}/../features/schemas/src/system/java</root>
+                <root>${project.basedir}/../features/tables/src/system/java</root>
+                <root>${project.basedir}/../features/zones/src/system/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- tests/oracle starts its brokers on this class path -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -13,5 +13,6 @@
   <name>Freshet: feature cost</name>
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-command</artifactId></dependency>
   </dependencies>
 </project>

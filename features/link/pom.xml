@@ -13,6 +13,8 @@
   <name>Freshet: feature link</name>
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-command</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-schemas</artifactId></dependency>
     <dependency><groupId>software.amazon.msk</groupId><artifactId>aws-msk-iam-auth</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>

@@ -13,5 +13,10 @@
   <name>Freshet: feature tables</name>
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-command</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-feature-schemas</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-tables-engine</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

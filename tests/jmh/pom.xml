@@ -14,7 +14,7 @@
   <dependencies>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-storage</artifactId></dependency>
     <dependency><groupId>io.freshet</groupId><artifactId>freshet-wal</artifactId></dependency>
-    <dependency><groupId>io.freshet</groupId><artifactId>freshet-table</artifactId></dependency>
+    <dependency><groupId>io.freshet</groupId><artifactId>freshet-tables-engine</artifactId></dependency>
     <!-- What the writer of tables is compared with. -->
     <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-kafka-connect</artifactId><version>${iceberg.version}</version></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-json</artifactId><version>${kafka.version}</version></dependency>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Kafka semantics over streams. */
+/** Kafka's semantics, in the packages below. This package has the interfaces with which a feature declares what it adds. */
 @NullMarked
 package io.freshet.broker;
 

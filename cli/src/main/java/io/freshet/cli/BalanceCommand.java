@@ -2,15 +2,15 @@
 package io.freshet.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.broker.inspect.BalancePages;
-import io.freshet.cli.client.ClientFile;
-import io.freshet.cli.fleet.Fleet;
-import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.http.NodePage;
-import io.freshet.cli.output.Printing;
+import io.freshet.command.client.ClientFile;
+import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.NodePage;
+import io.freshet.command.local.Fleet;
+import io.freshet.command.output.Printing;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.balance.BalanceSettings;
+import io.freshet.server.inspect.BalancePages;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

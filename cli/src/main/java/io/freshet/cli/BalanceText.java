@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli;
 
-import static io.freshet.cli.output.TextTable.left;
+import static io.freshet.command.output.TextTable.left;
 
-import io.freshet.broker.inspect.BalancePages.Balance;
-import io.freshet.broker.inspect.BalancePages.Broker;
-import io.freshet.broker.inspect.BalancePages.Move;
-import io.freshet.cli.output.TextTable;
+import io.freshet.command.output.TextTable;
 import io.freshet.metadata.balance.Amounts;
 import io.freshet.metadata.balance.Resource;
+import io.freshet.server.inspect.BalancePages.Balance;
+import io.freshet.server.inspect.BalancePages.Broker;
+import io.freshet.server.inspect.BalancePages.Move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,20 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli;
 
+import io.freshet.broker.InstalledFeatures;
 import io.freshet.broker.config.Secrets;
-import io.freshet.cli.client.ClientErrors;
-import io.freshet.cli.fleet.BrokerCommand;
-import io.freshet.cli.link.LinkCommand;
+import io.freshet.cli.local.BrokerCommand;
 import io.freshet.cli.natives.UnpackNativesCommand;
-import io.freshet.cli.query.QueryCommand;
-import io.freshet.cli.rehearse.RehearseCommand;
-import io.freshet.cli.schemas.SchemasCommand;
 import io.freshet.cli.storage.StorageCommand;
-import io.freshet.cli.table.TableCommand;
+import io.freshet.command.client.ClientErrors;
 import io.freshet.common.FreshetException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -27,25 +25,14 @@ import picocli.CommandLine.Command;
         versionProvider = Version.class,
         synopsisSubcommandLabel = "COMMAND")
 public final class Freshet {
-    private static final Map<String, Class<?>> COMMANDS = commands(
-            UpCommand.class,
-            BrokerCommand.class,
-            BalanceCommand.class,
-            CostCommand.class,
-            ServerCommand.class,
-            StorageCommand.class,
-            TableCommand.class,
-            QueryCommand.class,
-            SchemasCommand.class,
-            LinkCommand.class,
-            RehearseCommand.class,
-            UnpackNativesCommand.class,
-            TrainCommand.class,
-            CommandLine.HelpCommand.class);
+    private static final Map<String, Class<?>> COMMANDS = commands();
 
     private Freshet() {}
 
-    private static Map<String, Class<?>> commands(Class<?>... classes) {
+    private static Map<String, Class<?>> commands() {
+ List<Class<?>> classes = new ArrayList<>(List.of(UpCommand.class, BrokerCommand.class, BalanceCommand.class, ServerCommand.class, StorageCommand.class));
+ InstalledFeatures.ALL.forEach(feature -> classes.addAll(feature.commands()));
+ classes.addAll(List.of(UnpackNativesCommand.class, TrainCommand.class, CommandLine.HelpCommand.class));
         Map<String, Class<?>> commands = new LinkedHashMap<>();
         for (Class<?> command : classes) {
             commands.put(command.getAnnotation(Command.class).name(), command);

@@ -2,8 +2,8 @@
 package io.freshet.cli;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.server.NodeServer;
 import io.freshet.recovery.AutoFormat;
+import io.freshet.server.NodeServer;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

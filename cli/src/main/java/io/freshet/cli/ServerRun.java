@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli;
 
-import io.freshet.broker.server.NodeServer;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;
+import io.freshet.server.NodeServer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -3,9 +3,9 @@ package io.freshet.cli;
 
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.server.BrokerServer;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.metadata.MetadataFormat;
+import io.freshet.server.BrokerServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,11 +4,11 @@ package io.freshet.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.broker.inspect.BalancePages;
-import io.freshet.broker.inspect.BalancePages.Amount;
-import io.freshet.broker.inspect.BalancePages.Balance;
-import io.freshet.broker.inspect.BalancePages.Broker;
-import io.freshet.broker.inspect.BalancePages.Move;
+import io.freshet.server.inspect.BalancePages;
+import io.freshet.server.inspect.BalancePages.Amount;
+import io.freshet.server.inspect.BalancePages.Balance;
+import io.freshet.server.inspect.BalancePages.Broker;
+import io.freshet.server.inspect.BalancePages.Move;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -7,7 +7,7 @@ import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.KafkaSettings;
 import io.freshet.broker.config.ServerConfig;
 import io.freshet.broker.metrics.Series;
-import io.freshet.broker.server.BrokerServer;
+import io.freshet.server.BrokerServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

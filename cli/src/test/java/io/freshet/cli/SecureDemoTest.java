@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.server.BrokerServer;
-import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.http.NodePage;
-import io.freshet.cli.table.Catalogs;
+import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.NodePage;
 import io.freshet.common.SavedText;
-import io.freshet.table.catalog.Warehouse;
+import io.freshet.server.BrokerServer;
+import io.freshet.tables.cli.Catalogs;
+import io.freshet.tables.engine.catalog.Warehouse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

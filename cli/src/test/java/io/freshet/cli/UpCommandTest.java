@@ -4,8 +4,8 @@ package io.freshet.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.cli.fleet.Fleet;
-import io.freshet.cli.fleet.FleetNode;
+import io.freshet.command.local.Fleet;
+import io.freshet.command.local.FleetNode;
 import io.freshet.common.FreshetException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
-import io.freshet.table.catalog.EntryNames;
+import io.freshet.tables.engine.catalog.EntryNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

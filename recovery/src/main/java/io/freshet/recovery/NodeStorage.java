@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
-import io.freshet.broker.inspect.StoragePages;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.server.inspect.StoragePages;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
-import io.freshet.broker.server.OwnerObject;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalStore;
+import io.freshet.server.admission.OwnerObject;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.Finding.Kind;
 import io.freshet.wal.s3.WalNotes;

@@ -3,7 +3,6 @@ package io.freshet.recovery;
 
 import io.freshet.broker.group.StoredGroups;
 import io.freshet.broker.ownership.RememberedOwner;
-import io.freshet.broker.server.OwnerObject;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
@@ -17,6 +16,7 @@ import io.freshet.metadata.mirror.MirroredTopics;
 import io.freshet.metadata.mirror.MirroredTopics.MirroredTopic;
 import io.freshet.objectstore.ObjectStores;
 import io.freshet.recovery.TopicNames.Name;
+import io.freshet.server.admission.OwnerObject;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.Finding.Kind;
 import io.freshet.storage.rebuild.FoundSegment;

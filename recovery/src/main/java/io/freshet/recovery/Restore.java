@@ -2,8 +2,6 @@
 package io.freshet.recovery;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.server.ObjectMirrorStore;
-import io.freshet.broker.server.OwnerObject;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
@@ -11,6 +9,8 @@ import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataFormat.Voter;
 import io.freshet.metadata.mirror.MirroredState;
 import io.freshet.metadata.mirror.QuorumRestore;
+import io.freshet.server.admission.OwnerObject;
+import io.freshet.server.quorum.ObjectMirrorStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -2,12 +2,12 @@
 package io.freshet.recovery;
 
 import io.freshet.broker.ownership.StoreOwner;
-import io.freshet.broker.server.OwnerObject;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StoreMark;
 import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.server.admission.OwnerObject;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

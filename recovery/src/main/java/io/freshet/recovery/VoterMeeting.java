@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
-import io.freshet.broker.server.ObjectMirrorStore;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.metadata.MetadataFormat.Voter;
+import io.freshet.server.quorum.ObjectMirrorStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

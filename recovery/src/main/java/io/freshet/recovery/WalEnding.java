@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
-import io.freshet.broker.inspect.StoragePages;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalEpochs;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
+import io.freshet.server.inspect.StoragePages;
 import io.freshet.wal.s3.WalExtent;
 import io.freshet.wal.s3.WalNotes;
 import java.nio.ByteBuffer;

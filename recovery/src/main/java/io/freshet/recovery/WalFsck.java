@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
-import io.freshet.broker.inspect.StoragePages;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalState;
+import io.freshet.server.inspect.StoragePages;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.storage.inspect.Finding.Kind;
 import java.util.Collection;

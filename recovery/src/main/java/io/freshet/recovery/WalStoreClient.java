@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.recovery;
 
-import io.freshet.broker.server.OwnerObject;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
+import io.freshet.server.admission.OwnerObject;
 import io.freshet.wal.s3.StoreMarks;
 import io.freshet.wal.s3.WalStoreOwner;
 import java.time.Duration;

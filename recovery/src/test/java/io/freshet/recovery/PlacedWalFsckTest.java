@@ -3,8 +3,8 @@ package io.freshet.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.broker.inspect.StoragePages;
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.server.inspect.StoragePages;
 import io.freshet.storage.inspect.Finding;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -4,7 +4,6 @@ package io.freshet.recovery;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.broker.inspect.StoragePages;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
 import io.freshet.common.runtime.Randomness;
@@ -18,6 +17,7 @@ import io.freshet.common.stream.WalPlacement;
 import io.freshet.common.stream.WalSeal;
 import io.freshet.common.stream.WalState;
 import io.freshet.objectstore.WalStorePool;
+import io.freshet.server.inspect.StoragePages;
 import io.freshet.storage.format.SlotObjects;
 import io.freshet.storage.inspect.Finding;
 import io.freshet.wal.WalEntry;

@@ -10,6 +10,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -20,11 +21,14 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.freshet.broker.FeatureDefinition;
+import io.freshet.broker.InstalledFeatures;
 import io.freshet.broker.feature.Feature;
-import io.freshet.console.Route;
-import io.freshet.console.WebRoutes;
+import io.freshet.http.Route;
+import io.freshet.http.WebRoutes;
 import io.freshet.objectstore.ObjectStore;
 import io.freshet.objectstore.driver.StoreDriver;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,6 +42,10 @@ class ArchitectureTest {
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("/io/freshet/tests/"))
             .importPackages("io.freshet");
+
+    private static final DescribedPredicate<JavaClass> COMMANDS = describe("are commands", ModuleGraph::isCommand);
+    private static final DescribedPredicate<JavaClass> ON_DEMAND = describe("are loaded on demand", type -> ModuleGraph.ON_DEMAND.contains(ModuleGraph.moduleOf(type)));
+    private static final DescribedPredicate<JavaClass> FEATURES_IN_BROKER = describe("are features in a broker", type -> ModuleGraph.features().contains(ModuleGraph.moduleOf(type)) && !ModuleGraph.isCommand(type));
 
     private static final Set<String> FORBIDDEN_CALLS = Set.of(
             "java.lang.System.currentTimeMillis",
@@ -64,7 +72,7 @@ class ArchitectureTest {
             "java.util.concurrent.CountDownLatch.await",
             "java.lang.Thread.join",
             "io.freshet.common.runtime.Waiting.on",
-            "io.freshet.common.runtime.Waiting.onTries",
+            "io.freshet.common.runtime.Waiting.onTries", "io.freshet.common.runtime.Waiting.get", "io.freshet.common.runtime.Waiting.forResponse",
             "io.freshet.common.runtime.Waiting.forAMoment");
 
     @TestFactory
@@ -87,31 +95,34 @@ class ArchitectureTest {
                 .containsExactlyInAnyOrderElementsOf(ModuleGraph.modules());
     }
 
-    @TestFactory
-    List<DynamicTest> aFeatureIsOneModuleThatOneListNames() {
-        return ModuleGraph.features().stream()
-                .map(module -> DynamicTest.dynamicTest(module, () -> {
-                    List<JavaClass> entries = PRODUCT.that(ModuleGraph.isIn(module)).stream()
-                            .filter(type -> type.isAssignableTo(Feature.class))
-                            .toList();
-                    assertThat(entries).as("implementations of Feature").hasSize(1);
-                    assertThat(PRODUCT.that(ModuleGraph.isIn("server")).stream()
-                                    .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                                    .filter(use -> ModuleGraph.isIn(module).test(use.getTargetClass()))
-                                    .map(use -> use.getOriginClass().getSimpleName() + " -> "
-                                            + use.getTargetClass().getName())
-                                    .distinct())
-                            .as("the server refers to a feature only in the list in Features")
-                            .containsExactly("Features -> " + entries.get(0).getName());
-                }))
-                .toList();
-    }
+@Test void packagesFollowModules() {
+  assertThat(PRODUCT.stream().filter(JavaClass::isTopLevelClass)).allSatisfy(type -> assertThat(ModuleGraph.sourcesOf(ModuleGraph.moduleOf(type)).resolve(type.getName().replace('.', '/') + ".java")).exists());
+}
+
+@Test void eachFeatureHasOneListedDefinitionAndAReadme() {
+  assertThat(InstalledFeatures.ALL.stream().map(feature -> ModuleGraph.moduleOf(PRODUCT.get(feature.getClass()))))
+     .as("the service file of FeatureDefinition in the module cli").containsExactlyInAnyOrderElementsOf(ModuleGraph.features());
+  assertThat(PRODUCT.stream().filter(type -> !type.isInterface() && type.isAssignableTo(Feature.class)).map(ModuleGraph::moduleOf)).doesNotHaveDuplicates().isSubsetOf(ModuleGraph.features());
+  assertThat(ModuleGraph.features()).allSatisfy(feature -> assertThat(Path.of("..", feature, "README.md")).exists());
+}
+
+@Test void featuresSeeTheBrokerThroughTheirInterface() {
+  Set<JavaClass> visible = FeatureInterface.types(PRODUCT);
+  assertThat(PRODUCT.that(FEATURES_IN_BROKER).stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()).map(use -> use.getTargetClass().getBaseComponentType())
+     .filter(ModuleGraph.isIn("broker")).filter(type -> !visible.contains(type)).map(JavaClass::getName).distinct().sorted())
+     .as("broker classes that a feature uses, but that FeatureDefinition does not expose").isEmpty();
+}
+
+@Test void aBrokerLoadsNeitherCommandsNorEnginesDirectly() {
+  noClasses().that(FEATURES_IN_BROKER).should().dependOnClassesThat(ON_DEMAND).because("their libraries are not on a server's class path; use the interfaces of the api modules").check(PRODUCT);
+  noClasses().that(not(COMMANDS)).and().doNotImplement(FeatureDefinition.class).should().dependOnClassesThat(COMMANDS).because("commands print, block and read the system clock").check(PRODUCT);
+}
 
     @Test
     void everyRouteOfTheServerDeclaresItsPermission() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.freshet.console..", "io.freshet.broker.http..")
+                .resideOutsideOfPackages("io.freshet.http..", "io.freshet.broker.http..")
                 .should()
                 .callMethod(WebRoutes.class, "add", Route.class)
                 .because("HttpRoutes takes a Permission with each route, and the router below it does not")
@@ -142,9 +153,7 @@ class ArchitectureTest {
     /** A module's root package holds its interfaces and what puts the parts together, so it may know all of them. */
     @Test
     void packagesBelowAModuleHaveNoCycles() {
-        slices().matching("io.freshet.(*).(**)")
-                .should()
-                .beFreeOfCycles()
+        slices().matching("io.freshet.(*).(**)").that(describe("are not the root of a module", slice -> !ModuleGraph.modules().contains("features/" + slice.getNamePart(1) + "/" + slice.getNamePart(2)))).should().beFreeOfCycles()
                 .because("two packages that need each other can only be understood, and changed, as one")
                 .check(PRODUCT);
     }
@@ -164,7 +173,8 @@ class ArchitectureTest {
                 .dependOnClassesThat(resideInAPackage("io.freshet.broker..")
                         .and(not(resideInAnyPackage(coordinators)))
                         .and(not(resideInAnyPackage(
-                                "io.freshet.broker.api..",
+                                "io.freshet.broker", // the declarations of features
+"io.freshet.broker.api..",
                                 "io.freshet.broker.partition..",
                                 "io.freshet.broker.offsets..",
                                 "io.freshet.broker.producerid.."))))
@@ -177,7 +187,7 @@ class ArchitectureTest {
     void timeRandomnessAndThreadsComeInThroughTheRuntimePorts() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.freshet.common.runtime..", "io.freshet.cli..")
+                .resideOutsideOfPackages("io.freshet.common.runtime..", "..cli..", "io.freshet.command..")
                 .should(callOneOf(FORBIDDEN_CALLS, Set.of()))
                 .because("one seed must be able to replay everything: take Clock, Scheduler, Randomness or an executor"
                         + " instead")
@@ -187,16 +197,13 @@ class ArchitectureTest {
     @Test
     void nothingBlocksOutsideStartAndStop() {
         noClasses()
-                .that()
-                .resideOutsideOfPackages(
-                        "io.freshet.common.runtime..",
-                        "io.freshet.cli..",
-                        "io.freshet.broker.server..",
+                .that(not(resideInAPackage("io.freshet.server..")).or(resideInAPackage("io.freshet.server.inspect.."))).and().resideOutsideOfPackages("io.freshet.common.runtime..", "..cli..", "io.freshet.command..",
                         "io.freshet.recovery..", // runs on the thread of a command
-                        "io.freshet.broker.link..", // waits for the source cluster on its own threads
-                        "io.freshet.registry..", // serves requests on its own threads
-                        "io.freshet.schema.client..", // called on the threads of tables and of schema lookups
-                        "io.freshet.table..") // Iceberg blocks, so that module has threads of its own
+                        "io.freshet.schemas.copy..", // runs on the threads of links and commands
+"io.freshet.link..", // waits for the source cluster on its own threads
+                        "io.freshet.schemas.registry..", // serves requests on its own threads
+                        "io.freshet.schemas.formats.client..", // called on the threads of tables and of schema lookups
+                        "io.freshet.tables.engine..") // Iceberg blocks, so that module has threads of its own
                 .and()
                 .doNotHaveSimpleName("QuorumCatalogStore") // these four are called on those threads
                 .and()
@@ -214,7 +221,7 @@ class ArchitectureTest {
     void nettyStaysInTheNetworkModules() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.freshet.protocol..", "io.freshet.console..", "io.freshet.objectstore.s3..")
+                .resideOutsideOfPackages("io.freshet.protocol..", "io.freshet.http..", "io.freshet.objectstore.s3..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")
@@ -238,7 +245,7 @@ class ArchitectureTest {
     void icebergAndParquetStayInTheTableModule() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.freshet.table..")
+                .resideOutsideOfPackage("io.freshet.tables.engine..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.apache.iceberg..", "org.apache.parquet..", "org.apache.hadoop..")
@@ -250,8 +257,7 @@ class ArchitectureTest {
     @Test
     void kafkasServerLibrariesStayWhereTheyAreBridged() {
         noClasses()
-                .that()
-                .resideOutsideOfPackages("io.freshet.broker..", "io.freshet.metadata..", "org.apache.kafka..")
+                .that(not(FEATURES_IN_BROKER)).and().resideOutsideOfPackages("io.freshet.broker..", "io.freshet.server..", "io.freshet.metadata..", "org.apache.kafka..")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
                         "org.apache.kafka.server..",
@@ -293,7 +299,7 @@ class ArchitectureTest {
     void onlyTheCommandLinePrints() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.freshet.cli..")
+                .resideOutsideOfPackages("..cli..", "io.freshet.command..")
                 .should()
                 .accessField(System.class, "out")
                 .orShould()

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.cli.fleet.Fleet;
+import io.freshet.command.local.Fleet;
 import io.freshet.tests.nemesis.Cluster;
 import java.net.URI;
 import java.net.http.HttpClient;

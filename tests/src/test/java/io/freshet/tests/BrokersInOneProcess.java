@@ -5,12 +5,12 @@ import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.server.BrokerServer;
 import io.freshet.cli.KafkaStorage;
-import io.freshet.cli.fleet.Fleet;
-import io.freshet.cli.fleet.FleetNode;
-import io.freshet.cli.fleet.LocalZones;
+import io.freshet.command.local.Fleet;
+import io.freshet.command.local.FleetNode;
+import io.freshet.command.local.LocalZones;
 import io.freshet.common.runtime.Threads;
+import io.freshet.server.BrokerServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.broker.server.BrokerServer;
-import io.freshet.broker.server.NodeServer;
-import io.freshet.cli.fleet.LocalZones;
+import io.freshet.command.local.LocalZones;
+import io.freshet.server.BrokerServer;
+import io.freshet.server.NodeServer;
 import io.freshet.tests.nemesis.FaultProxy;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
-import io.freshet.broker.server.WalDevices;
+import io.freshet.server.wal.WalDevices;
 import io.freshet.wal.block.BlockDevice;
 import io.freshet.wal.block.FileBlockDevice;
 import java.io.IOException;

@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.broker.server.WalDevices;
+import io.freshet.server.wal.WalDevices;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
-import io.freshet.table.service.WriterMain;
+import io.freshet.tables.engine.service.WriterMain;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

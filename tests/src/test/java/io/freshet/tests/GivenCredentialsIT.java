@@ -3,7 +3,7 @@ package io.freshet.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.table.store.ClientFiles;
+import io.freshet.tables.engine.store.ClientFiles;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.broker.server.WalDevices;
+import io.freshet.server.wal.WalDevices;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

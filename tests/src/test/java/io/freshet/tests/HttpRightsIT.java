@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.table.store.ClientFiles;
+import io.freshet.tables.engine.store.ClientFiles;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.broker.server.WalDevices;
-import io.freshet.table.store.ClientFiles;
+import io.freshet.server.wal.WalDevices;
+import io.freshet.tables.engine.store.ClientFiles;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

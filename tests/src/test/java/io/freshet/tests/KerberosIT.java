@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.broker.server.WalDevices;
+import io.freshet.server.wal.WalDevices;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -15,58 +15,59 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The modules of docs/design/overview.md and what each may import. A class belongs to the module whose source directory holds its package,
- * because several modules have packages below {@code io.freshet.broker}. Every directory in {@code features} is a feature.
- */
+/** The modules of docs/design/overview.md, by directory, and what each may import. Every directory in {@code features} is a feature. */
 final class ModuleGraph {
+    /** These need the libraries in {@code lib/table}, which a broker loads on demand. */
+    static final Set<String> ON_DEMAND = Set.of("features/schemas/formats", "features/schemas/registry", "features/tables/engine");
+
     private static final Path ROOT = Path.of("..");
-    private static final Set<String> BELOW_BROKER =
-            Set.of("common", "objectstore", "wal", "storage", "metadata", "protocol", "console");
     private static final List<String> FEATURES = listFeatures();
     private static final Map<String, Set<String>> ALLOWED = allowedImports();
-    private static final Map<String, String> MODULE_BY_PACKAGE = locatePackages();
+    private static final Map<String, String> MODULE_BY_PACKAGE = ALLOWED.keySet().stream().collect(Collectors.toMap(ModuleGraph::packageOf, module -> module));
 
     private ModuleGraph() {}
 
     private static Map<String, Set<String>> allowedImports() {
-        Map<String, Set<String>> allowed = new HashMap<>(Map.of(
-                "common", Set.of(),
-                "objectstore", Set.of("common"),
-                "wal", Set.of("common", "objectstore"),
-                "storage", Set.of("common", "objectstore", "wal"),
-                "metadata", Set.of("common"),
-                "protocol", Set.of("common"),
-                "console", Set.of("common"),
-                "broker", BELOW_BROKER,
-                "table", Set.of("common", "objectstore", "schema"),
-                "recovery",
-                        Set.of("common", "objectstore", "wal", "storage", "metadata", "broker", "server", "table")));
-        allowed.put("schema", Set.of("common"));
-        allowed.put("registry", Set.of("common", "schema"));
-        Set<String> upToBroker = union(BELOW_BROKER, List.of("broker"));
-        FEATURES.forEach(feature -> allowed.put(feature, upToBroker));
-        allowed.put("server", union(upToBroker, FEATURES));
-        allowed.put("cli", Set.copyOf(allowed.keySet()));
-        return allowed;
+        String core = "common objectstore wal storage rpc metadata protocol http broker";
+        String apis = " features/schemas/api features/tables/api";
+        Map<String, String> rows = new HashMap<>();
+        rows.put("common", "");
+        List.of("objectstore", "rpc", "protocol", "http", "features/schemas/api").forEach(module -> rows.put(module, "common"));
+        rows.put("metadata", "common rpc"); rows.put("wal", "common objectstore");
+        rows.put("storage", "common objectstore wal");
+        List.of("broker", "command", "server").forEach(module -> rows.put(module, core));
+        FEATURES.forEach(feature -> rows.put(feature, core + " command features/schemas" + apis));
+        rows.merge("features/tables", " features/tables/engine", String::concat);
+        rows.put("features/schemas/formats", "common features/schemas/api");
+        rows.put("features/schemas/registry", "common features/schemas/api features/schemas/formats");
+        rows.put("features/tables/api", "common features/schemas/api");
+        rows.put("features/tables/engine", "common objectstore features/schemas/formats" + apis);
+        rows.put("recovery", "common objectstore wal storage metadata broker server features/tables/engine" + apis);
+        rows.put("cli", core + " command server recovery" + apis);
+        return rows.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, row -> Set.of(row.getValue().split(" "))));
     }
 
-    static Set<String> modules() {
-        return new TreeSet<>(ALLOWED.keySet());
-    }
+    static Set<String> modules() { return new TreeSet<>(ALLOWED.keySet()); }
 
-    static List<String> features() {
-        return FEATURES;
-    }
+    static List<String> features() { return FEATURES; }
+
+    static String packageOf(String module) { return "io.freshet." + module.replace("features/", "").replace('/', '.'); }
+
+    static Path sourcesOf(String module) { return ROOT.resolve(module).resolve("src/main/java"); }
 
     /** The package's name for a class outside the graph. */
     static String moduleOf(JavaClass type) {
-        return MODULE_BY_PACKAGE.getOrDefault(type.getPackageName(), type.getPackageName());
+        for (String name = type.getPackageName(); name.contains("."); name = name.substring(0, name.lastIndexOf('.'))) {
+            if (MODULE_BY_PACKAGE.containsKey(name)) { return MODULE_BY_PACKAGE.get(name); }
+        }
+        return type.getPackageName();
     }
 
+    /** Whether the class runs in a command instead of a server. */
+    static boolean isCommand(JavaClass type) { return type.getName().contains(".cli.") || moduleOf(type).equals("command"); }
+
     static DescribedPredicate<JavaClass> isIn(String module) {
-        return DescribedPredicate.describe(
-                "are in " + module, type -> moduleOf(type).equals(module));
+        return DescribedPredicate.describe("are in " + module, type -> moduleOf(type).equals(module));
     }
 
     static DescribedPredicate<JavaClass> isForbiddenFor(String module) {
@@ -76,42 +77,9 @@ final class ModuleGraph {
         return DescribedPredicate.describe("are in " + forbidden, type -> forbidden.contains(moduleOf(type)));
     }
 
-    private static Set<String> union(Set<String> some, List<String> more) {
-        return Stream.concat(some.stream(), more.stream()).collect(Collectors.toSet());
-    }
-
     private static List<String> listFeatures() {
         try (Stream<Path> directories = Files.list(ROOT.resolve("features"))) {
-            return directories
-                    .filter(directory -> Files.exists(directory.resolve("pom.xml")))
-                    .map(directory -> "features/" + directory.getFileName())
-                    .sorted()
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static Map<String, String> locatePackages() {
-        Map<String, String> modules = new HashMap<>();
-        for (String module : ALLOWED.keySet()) {
-            for (String name : packagesOf(module)) {
-                String other = modules.put(name, module);
-                if (other != null) {
-                    throw new IllegalStateException(
-                            "The package " + name + " is split between " + other + " and " + module);
-                }
-            }
-        }
-        return modules;
-    }
-
-    private static Set<String> packagesOf(String module) {
-        Path sources = ROOT.resolve(module).resolve("src/main/java");
-        try (Stream<Path> files = Files.walk(sources.resolve("io/freshet"))) {
-            return files.filter(file -> file.toString().endsWith(".java"))
-                    .map(file -> sources.relativize(file.getParent()).toString().replace('/', '.'))
-                    .collect(Collectors.toSet());
+            return directories.filter(directory -> Files.exists(directory.resolve("pom.xml"))).map(directory -> "features/" + directory.getFileName()).sorted().toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests;
 
-import io.freshet.broker.server.WalDevices;
+import io.freshet.server.wal.WalDevices;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,8 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.broker.server.WalDevices;
 import io.freshet.common.FreshetException;
+import io.freshet.server.wal.WalDevices;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.broker.server.WalDevices;
-import io.freshet.cli.table.TableCommand;
-import io.freshet.table.store.ClientFiles;
+import io.freshet.server.wal.WalDevices;
+import io.freshet.tables.cli.TableCommand;
+import io.freshet.tables.engine.store.ClientFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

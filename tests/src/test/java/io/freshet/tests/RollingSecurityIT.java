@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.cli.fleet.FleetNode;
+import io.freshet.command.local.FleetNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static io.freshet.tests.ForeignClients.assumeInstalled;
 import static io.freshet.tests.ForeignClients.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.freshet.broker.server.WalDevices;
+import io.freshet.server.wal.WalDevices;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

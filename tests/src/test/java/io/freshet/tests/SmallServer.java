@@ -2,10 +2,10 @@
 package io.freshet.tests;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.server.BrokerServer;
-import io.freshet.broker.server.WalDevices;
-import io.freshet.console.Route;
+import io.freshet.http.Route;
 import io.freshet.metadata.MetadataFormat;
+import io.freshet.server.BrokerServer;
+import io.freshet.server.wal.WalDevices;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

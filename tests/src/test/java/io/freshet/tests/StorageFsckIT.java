@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.freshet.broker.server.WalDevices;
 import io.freshet.cli.storage.StorageCommand;
 import io.freshet.common.buffer.SharedBytes;
 import io.freshet.common.stream.ObjectKeys;
+import io.freshet.server.wal.WalDevices;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.SegmentCheckpoint.EpochStart;
 import io.freshet.storage.format.BlockEntry;

@@ -4,8 +4,8 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.broker.server.WalDevices;
 import io.freshet.cli.storage.StorageCommand;
+import io.freshet.server.wal.WalDevices;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

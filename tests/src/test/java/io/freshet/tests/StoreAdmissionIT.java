@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.server.BrokerServer;
 import io.freshet.cli.storage.StorageCommand;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Randomness;
 import io.freshet.metadata.MetadataFormat;
+import io.freshet.server.BrokerServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

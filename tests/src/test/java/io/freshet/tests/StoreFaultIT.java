@@ -4,7 +4,7 @@ package io.freshet.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.freshet.broker.server.WalDevices;
+import io.freshet.server.wal.WalDevices;
 import io.freshet.tests.nemesis.FaultProxy;
 import java.nio.file.Path;
 import java.time.Duration;

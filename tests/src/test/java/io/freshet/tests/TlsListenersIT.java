@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.freshet.broker.authentication.ListenerSecurities;
 import io.freshet.broker.authentication.NodeSecurity;
-import io.freshet.broker.server.WalDevices;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Clock;
+import io.freshet.server.wal.WalDevices;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;

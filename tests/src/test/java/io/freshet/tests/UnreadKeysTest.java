@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -23,8 +24,7 @@ class UnreadKeysTest {
     void everyAcceptedKeyIsReadOrDeclaredAsIgnored() throws IOException {
         List<String> server = new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
-                        .importPackages("io.freshet.broker", "io.freshet.metadata", "io.freshet.protocol")
-                        .stream()
+                        .importPackages(Stream.concat(Stream.of("broker", "server", "metadata", "rpc", "protocol"), ModuleGraph.features().stream()).map(ModuleGraph::packageOf).toList()).stream().filter(type -> !ModuleGraph.isCommand(type) && !ModuleGraph.ON_DEMAND.contains(ModuleGraph.moduleOf(type)))
                         .map(JavaClass::getName)
                         .toList();
         Set<String> constants = ReachableConstants.from(server);

@@ -47,13 +47,13 @@ final class AlterConfigsApis {
     private final int nodeId;
     private final TopicControllers controllers;
     private final ConfigRights rights;
-    private final TableNameRights tableNames;
+    private final TopicKeyAuthorization featureKeys;
     private final TlsReloads reloads;
     private final RuntimeLoggerManager loggers;
 
-    AlterConfigsApis(BrokerConfigs configs, TopicControllers controllers, Rights rights, TableNameRights tableNames) {
+    AlterConfigsApis(BrokerConfigs configs, TopicControllers controllers, Rights rights, TopicKeyAuthorization featureKeys) {
         this.nodeId = configs.nodeId();
-        this.tableNames = tableNames;
+        this.featureKeys = featureKeys;
         this.reloads = configs.tlsReloads();
         this.controllers = controllers;
         this.rights = new ConfigRights(rights);
@@ -87,7 +87,7 @@ final class AlterConfigsApis {
                 } else {
                     checkResource(id);
                     rights.require(request, AclOperation.ALTER_CONFIGS, id);
-                    tableNames.requireChanges(request, id, changes);
+                    featureKeys.requireChanges(request, id, changes);
                     accepted.put(id, changes);
                 }
             });
@@ -165,7 +165,7 @@ final class AlterConfigsApis {
                 checkResource(id);
                 Map<String, String> values = values(resource);
                 rights.require(request, AclOperation.ALTER_CONFIGS, id);
-                tableNames.requireValues(request, id, values);
+                featureKeys.requireValues(request, id, values);
                 accepted.put(id, values);
             });
         }

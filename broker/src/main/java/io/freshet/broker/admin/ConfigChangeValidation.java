@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
+import io.freshet.broker.InstalledFeatures;
 import io.freshet.broker.api.ClientPatterns;
-import io.freshet.broker.config.AllowedRegistries;
 import io.freshet.broker.config.FreshetKeys;
-import io.freshet.broker.config.TableKeys;
 import io.freshet.broker.config.TopicDefaults;
-import io.freshet.broker.config.ZoneSettings;
 import io.freshet.metadata.ConfigValidator;
 import io.freshet.metadata.balance.BalanceSettings;
 import java.util.ArrayList;
@@ -41,24 +39,15 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
     private final GroupCoordinatorConfig groupConfig;
     private final ShareGroupConfig shareGroupConfig;
     private final List<String> lanes;
-    private final AllowedRegistries registries;
+    private final AbstractConfig node;
 
-    /**
-     * @param staticConfigs what the broker's file sets
-     * @param lanes WAL lanes that topics may name
-     */
-    ConfigChangeValidation(
-            Map<String, String> staticConfigs,
-            GroupCoordinatorConfig groupConfig,
-            ShareGroupConfig shareGroupConfig,
-            List<String> lanes,
-            AllowedRegistries registries) {
-        this.registries = registries;
-        this.staticConfigs = Map.copyOf(staticConfigs);
+    private ConfigChangeValidation(AbstractConfig node) {
+        this.node = node;
+        this.staticConfigs = Map.copyOf(BrokerConfigs.unparsed(node));
         this.staticTopicDefaults = TopicDefaults.of(List.of(staticConfigs));
-        this.groupConfig = groupConfig;
-        this.shareGroupConfig = shareGroupConfig;
-        this.lanes = List.copyOf(lanes);
+        this.groupConfig = new GroupCoordinatorConfig(node);
+        this.shareGroupConfig = new ShareGroupConfig(node);
+        this.lanes = List.copyOf(TopicLanes.of(node));
     }
 
     /**
@@ -67,12 +56,7 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
      * @param values the file's configuration, parsed
      */
     public static ConfigChangeValidation of(AbstractConfig values) {
-        return new ConfigChangeValidation(
-                BrokerConfigs.unparsed(values),
-                new GroupCoordinatorConfig(values),
-                new ShareGroupConfig(values),
-                TopicLanes.of(values),
-                AllowedRegistries.of(values));
+        return new ConfigChangeValidation(values);
     }
 
     /** Checks the configurations that a resource would have, whatever it has now. */
@@ -84,7 +68,7 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
     @Override
     public void validateLevel(ConfigResource resource, Map<String, String> values, short level) {
         if (resource.type() == ConfigResource.Type.TOPIC) {
-            TopicTables.checkLevel(values, level);
+            InstalledFeatures.TOPIC_KEYS.forEach(keys -> keys.validateLevel(values, level));
         }
     }
 
@@ -118,35 +102,15 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
         validateTopicName(resource.name());
         Map<String, String> given = withoutNulls(newConfigs, "topic");
         TopicLanes.check(given, lanes);
-        validateRegistry(given, existingConfigs);
-        TableKeys.checkUpsertAlias(given, existingConfigs);
-        TopicTables.check(resource.name(), given);
-        LogConfig.validate(
-                TableKeys.removedFrom(TopicLanes.removedFrom(existingConfigs)),
-                TableKeys.removedFrom(TopicLanes.removedFrom(given)),
-                staticTopicDefaults,
+        InstalledFeatures.TOPIC_KEYS.forEach(keys -> keys.validate(node, resource.name(), given, existingConfigs));
+LogConfig.validate(onlyKafkaKeys(existingConfigs), onlyKafkaKeys(given),staticTopicDefaults,
                 false);
     }
 
-    /** An unchanged URL does not block other changes of the topic. It is checked again wherever it is used. */
-    private void validateRegistry(Map<String, String> newConfigs, Map<String, String> existingConfigs) {
-        Map<String, String> settings = TableKeys.settings(newConfigs);
-        String url = settings.getOrDefault(TableKeys.SCHEMA_REGISTRY, "");
-        String existingUrl = TableKeys.settings(existingConfigs).getOrDefault(TableKeys.SCHEMA_REGISTRY, "");
-        if (!url.equals(existingUrl)) {
-            registries.rejection(url).ifPresent(reason -> {
-                throw new InvalidConfigurationException(reason);
-            });
-        }
-        // A client that reads all configurations and writes them back drops the URL, because it is a secret.
-        boolean isUrlDropped = !existingUrl.isBlank()
-                && newConfigs.getOrDefault(TableKeys.SCHEMA_REGISTRY, "").isBlank();
-        if (isUrlDropped && TableKeys.usesBuiltInRegistry(settings)) {
-            throw new InvalidConfigurationException(TableKeys.SCHEMA_REGISTRY
-                    + " cannot be removed while the topic has a format with schemas, because its schema IDs can belong"
-                    + " to other schemas in the built-in registry. To change registries, run freshet schemas import,"
-                    + " and then set " + TableKeys.SCHEMA_REGISTRY + "=" + TableKeys.BUILT_IN_REGISTRY);
-        }
+    private static Map<String, String> onlyKafkaKeys(Map<String, String> configs) {
+        Map<String, String> kafka = new HashMap<>(TopicLanes.removedFrom(configs));
+        kafka.keySet().removeIf(InstalledFeatures::ownsTopicKey);
+        return kafka;
     }
 
     private static void validateClientMetrics(ConfigResource resource, Map<String, String> newConfigs) {
@@ -173,7 +137,7 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
         boolean perBroker = !resource.name().isEmpty();
         try {
             BalanceSettings.validate(withoutNulls(newConfigs, "broker"));
-            ZoneSettings.validate(withoutNulls(newConfigs, "broker"));
+            DynamicKeys.OF_FEATURES.parse(withoutNulls(newConfigs, "broker"));
             Properties kafkas = withoutClusterWide(given, perBroker);
             DynamicBrokerConfig.validateConfigs(kafkas, kafkas, perBroker);
             DynamicKeys.check(given.stringPropertyNames());
@@ -188,7 +152,7 @@ public final class ConfigChangeValidation implements ConfigurationValidator, Con
     private static Properties withoutClusterWide(Properties given, boolean perBroker) {
         Properties others = new Properties();
         given.stringPropertyNames().forEach(name -> {
-            if (!BalanceSettings.NAMES.contains(name) && !ZoneSettings.NAMES.contains(name)) {
+            if (!BalanceSettings.NAMES.contains(name) && !DynamicKeys.OF_FEATURES.names().contains(name)) {
                 others.setProperty(name, given.getProperty(name));
             } else if (perBroker) {
                 throw new InvalidRequestException(

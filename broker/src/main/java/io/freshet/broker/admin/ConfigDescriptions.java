@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
+import io.freshet.broker.InstalledFeatures;
+import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.Secrets;
-import io.freshet.broker.config.TableKeys;
 import io.freshet.broker.config.WalKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,8 +49,8 @@ final class ConfigDescriptions {
         if (name.equals(TopicLanes.NAME)) {
             return topicLane(own);
         }
-        if (TableKeys.isOne(name)) {
-            return topicTable(own, name);
+        if (InstalledFeatures.ownsTopicKey(name)) {
+            return topicFeature(own, name);
         }
         Optional<ConfigDef.Type> type = Secrets.topicType(name);
         String brokerName = ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.get(name);
@@ -58,9 +59,9 @@ final class ConfigDescriptions {
         return own(config, own, ConfigSource.TOPIC_CONFIG, new Entry(name, value, type), synonyms);
     }
 
-    /** What the topic says about its table, under a name of ours or an alias. */
-    DescribeConfigsResourceResult topicTable(Properties own, String name) {
-        ConfigDef.ConfigKey key = TableKeys.TOPIC_CONFIG_DEF.configKeys().get(name);
+    /** A topic configuration of a feature, or an alias of one. */
+    DescribeConfigsResourceResult topicFeature(Properties own, String name) {
+        ConfigDef.ConfigKey key = FreshetKeys.FEATURE_TOPIC_KEYS.get(name);
         Object value = own.containsKey(name) ? own.getProperty(name) : key == null ? null : key.defaultValue;
         List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
         Entry entry = new Entry(name, value, Secrets.topicType(name));

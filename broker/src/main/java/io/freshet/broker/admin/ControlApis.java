@@ -8,11 +8,11 @@ import io.freshet.broker.api.SupportedFeatures;
 import io.freshet.broker.api.TopicControllers;
 import io.freshet.broker.authentication.LoginApis;
 import io.freshet.broker.authentication.TokenApis;
+import io.freshet.broker.authorization.AclApis;
 import io.freshet.broker.coordinator.FindCoordinatorHandler;
 import io.freshet.broker.coordinator.FindCoordinatorHandler.Keys;
 import io.freshet.broker.group.GroupApis;
 import io.freshet.broker.quota.QuotaApis;
-import io.freshet.broker.rights.AclApis;
 import io.freshet.broker.transaction.TransactionApis;
 import io.freshet.broker.transaction.TransactionCoordination;
 import io.freshet.metadata.ClusterController;
@@ -53,9 +53,9 @@ public final class ControlApis {
         router.register(
                 ApiKeys.DESCRIBE_CONFIGS,
                 new DescribeConfigsHandler(cache, configs, new TopicConfigs(configs), rights));
-        TableNameRights tableNames = new TableNameRights(metadata, rights);
-        new TopicApis(topics, cache, configs, rights, tableNames).register(router);
-        new AlterConfigsApis(configs, topics, rights, tableNames).register(router);
+        TopicKeyAuthorization featureKeys = new TopicKeyAuthorization(metadata, rights);
+        new TopicApis(topics, cache, configs, rights, featureKeys).register(router);
+        new AlterConfigsApis(configs, topics, rights, featureKeys).register(router);
         new MoveApis(controller, metadata).register(router);
         new AclApis(metadata, rights).register(router);
         new QuotaApis(metadata).register(router);
@@ -87,15 +87,15 @@ public final class ControlApis {
                 new ApiVersionsHandler(router, clusterId, nodeId, SupportedFeatures.ofThisVersion(), cache::features));
         router.register(ApiKeys.METADATA, new MetadataHandler(clusterId, cache, parts.configs(), autoCreation, rights));
         new ClusterApis(clusterId, cache, parts.configs(), rights).register(router);
-        TableNameRights tableNames = new TableNameRights(parts.metadata(), rights);
-        new TopicApis(topics, cache, parts.configs(), rights, tableNames).register(router);
+        TopicKeyAuthorization featureKeys = new TopicKeyAuthorization(parts.metadata(), rights);
+        new TopicApis(topics, cache, parts.configs(), rights, featureKeys).register(router);
         router.register(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(controller));
         new MoveApis(controller, parts.metadata()).register(router);
         router.register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(topics, cache, parts.configs(), rights));
         router.register(
                 ApiKeys.DESCRIBE_CONFIGS,
                 new DescribeConfigsHandler(cache, parts.configs(), parts.topicConfigs(), rights));
-        new AlterConfigsApis(parts.configs(), topics, rights, tableNames).register(router);
+        new AlterConfigsApis(parts.configs(), topics, rights, featureKeys).register(router);
         new AclApis(parts.metadata(), rights).register(router);
         new QuotaApis(parts.metadata()).register(router);
         LoginApis.registerLogins(router);

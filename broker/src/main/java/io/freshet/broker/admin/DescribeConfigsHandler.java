@@ -3,7 +3,7 @@ package io.freshet.broker.admin;
 
 import io.freshet.broker.api.KafkaErrors;
 import io.freshet.broker.api.Rights;
-import io.freshet.broker.config.TableKeys;
+import io.freshet.broker.config.FreshetKeys;
 import io.freshet.protocol.KafkaRequest;
 import io.freshet.protocol.RequestHandler;
 import java.util.ArrayList;
@@ -146,7 +146,7 @@ final class DescribeConfigsHandler implements RequestHandler {
         List<DescribeConfigsResourceResult> all = new ArrayList<>(described.configs());
         Stream.concat(
                         Stream.of(TopicLanes.NAME),
-                        TableKeys.TOPIC_CONFIG_DEF.names().stream().sorted())
+                        FreshetKeys.FEATURE_TOPIC_KEYS.keySet().stream().sorted())
                 .filter(name -> wanted == null || wanted.isEmpty() || wanted.contains(name))
                 .filter(name -> !own.containsKey(name))
                 .forEach(name -> all.add(descriptions.topic(config, own, name, null)));

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
+import io.freshet.broker.InstalledFeatures;
 import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.IgnoredKeys;
-import io.freshet.broker.config.ZoneSettings;
 import io.freshet.metadata.balance.BalanceSettings;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -53,6 +53,9 @@ final class DynamicKeys {
             "share.coordinator.cached.buffer.max.bytes",
             "transaction.partition.verification.enable");
 
+    /** The cluster-wide keys of features. */
+    static final ConfigDef OF_FEATURES = ofFeatures();
+
     private static final Pattern LISTENER_PREFIX = Pattern.compile("^listener\\.name\\.[^.]+\\.");
 
     private static final Set<String> ACCEPTED = accepted();
@@ -82,9 +85,15 @@ final class DynamicKeys {
         return Map.copyOf(reasons);
     }
 
+    private static ConfigDef ofFeatures() {
+        ConfigDef keys = new ConfigDef();
+        InstalledFeatures.ALL.stream().flatMap(feature -> feature.dynamicKeys().stream()).map(FreshetKeys.CONFIG_DEF.configKeys()::get).forEach(keys::define);
+        return keys;
+    }
+
     private static Set<String> accepted() {
         Set<String> names = new HashSet<>(BalanceSettings.NAMES);
-        names.addAll(ZoneSettings.NAMES);
+        names.addAll(OF_FEATURES.names());
         names.add(FreshetKeys.BROKER_DRAINED);
         names.add(FreshetKeys.METADATA_MIRROR);
         ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS.values().stream()

@@ -40,19 +40,19 @@ final class TopicApis {
     private final MetadataCache cache;
     private final BrokerConfigs configs;
     private final Rights rights;
-    private final TableNameRights tableNames;
+    private final TopicKeyAuthorization featureKeys;
 
     TopicApis(
             TopicControllers controllers,
             MetadataCache cache,
             BrokerConfigs configs,
             Rights rights,
-            TableNameRights tableNames) {
+            TopicKeyAuthorization featureKeys) {
         this.controllers = controllers;
         this.cache = cache;
         this.configs = configs;
         this.rights = rights;
-        this.tableNames = tableNames;
+        this.featureKeys = featureKeys;
     }
 
     void register(ApiRouter router) {
@@ -76,7 +76,7 @@ final class TopicApis {
                     .forEach(name -> refused.add(refusedTopic(name, "Authorization failed.")
                             .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())));
             for (String name : List.copyOf(names.once)) {
-                tableNames.denial(request, body.topics().find(name)).ifPresent(reason -> {
+                featureKeys.denial(request, body.topics().find(name)).ifPresent(reason -> {
                     names.once.remove(name);
                     refused.add(refusedTopic(name, reason).setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
                 });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.admin;
 
-import io.freshet.broker.config.TableKeys;
+import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.TopicDefaults;
 import io.freshet.broker.config.WalKeys;
 import java.util.HashMap;
@@ -25,7 +25,7 @@ final class TopicLanes {
     static ConfigDef topicDefinition() {
         ConfigDef all = LogConfig.configDefCopy()
                 .define(NAME, ConfigDef.Type.STRING, WalKeys.BLOCK, ConfigDef.Importance.MEDIUM, WalKeys.WAL_LANE_DOC);
-        TableKeys.TOPIC_CONFIG_DEF.configKeys().values().forEach(all::define);
+        FreshetKeys.FEATURE_TOPIC_KEYS.values().forEach(all::define);
         return all;
     }
 

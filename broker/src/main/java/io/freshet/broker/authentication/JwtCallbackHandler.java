@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.authentication;
 
-import io.freshet.broker.rights.Refusals;
+import io.freshet.broker.authorization.Refusals;
 import io.freshet.common.runtime.Clock;
 import java.util.List;
 import java.util.Map;

@@ -21,11 +21,8 @@ final class FileNotes {
                     .forEach(key -> notes.add(
                             key + " has no effect without authorizer.class.name: every client that can connect is"
                                     + " allowed to perform all operations"));
-        } else if (!values.containsKey(AllowedRegistries.KEY)) {
-            notes.add(AllowedRegistries.KEY + " is not set, so a user who may configure a topic can make this broker"
-                    + " connect to any host. Set it to the URLs of your schema registries, or to an empty value.");
         }
-        if (!kafka.keepsShareState()) {
+if (!kafka.keepsShareState()) {
             notes.add(ShareGroupConfig.SHARE_GROUP_PERSISTER_CLASS_NAME_CONFIG
                     + " is empty, so share groups lose their acknowledgements whenever a partition moves."
                     + " Remove this setting.");

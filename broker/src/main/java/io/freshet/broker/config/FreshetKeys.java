@@ -9,13 +9,15 @@ import static org.apache.kafka.common.config.ConfigDef.Type.BOOLEAN;
 import static org.apache.kafka.common.config.ConfigDef.Type.DOUBLE;
 import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
-import static org.apache.kafka.common.config.ConfigDef.Type.PASSWORD;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 import static org.apache.kafka.common.config.ConfigDef.ValidString.in;
 
+import io.freshet.broker.InstalledFeatures;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.balance.BalanceSettings;
 import io.freshet.metadata.mirror.MirrorMode;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** The keys that Kafka does not have. Everything else in a configuration file has Kafka's name and meaning. */
@@ -43,29 +45,19 @@ public final class FreshetKeys {
     public static final String HTTP_ALLOWED_HOSTS = "http.allowed.hosts";
     public static final String HTTP_LOGIN = "http.login";
     public static final String REGISTRY_LISTENER = "registry.listener";
-    public static final String REGISTRY_ACCESS = "registry.access";
     public static final String SSL_KEYSTORE_KEY_LOCATION = "ssl.keystore.key.location";
-    public static final String CONSOLE_SCHEMA_REGISTRY = "console.schema.registry";
-    public static final String TABLE_WAREHOUSE_URI = "table.warehouse.uri";
-    public static final String TABLE_WRITER_PROCESS = "table.writer.process";
-    public static final String TABLE_WRITER_CPU_PERCENT = "table.writer.cpu.percent";
-    public static final String TABLE_WRITER_SLOTS = "table.writer.slots";
-    public static final String TABLE_MAINTENANCE_INTERVAL_MS = "table.maintenance.interval.ms";
-    public static final String TABLE_CATALOG_ACCESS = "table.catalog.access";
     public static final String CONTROLLED_SHUTDOWN_TIMEOUT_MS = "controlled.shutdown.timeout.ms";
     public static final String STORAGE_ISOLATION_TIMEOUT_MS = "storage.isolation.timeout.ms";
     public static final String BROKER_LEASE_EXTENSION_MAX_MS = "broker.lease.extension.max.ms";
     public static final String BROKER_FORGET_AFTER_MS = MemberState.FORGET_AFTER_MS_CONFIG;
     public static final String BROKER_SESSION_REVOCATION_ENABLE = "broker.session.revocation.enable";
-    public static final String LINK_SECRET = "link.secret";
     public static final String BROKER_DRAINED = MemberState.DRAINED_CONFIG;
 
     private static final long MIB = 1L << 20;
 
     /** Definitions with defaults, limits and documentation; the reference in docs/ is generated from them. */
-    public static final ConfigDef CONFIG_DEF = CatalogKeys.addTo(CostKeys.addTo(BalanceSettings.addTo(
-                    WalKeys.addTo(HttpTokenSettings.addTo(ZoneSettings.addTo(LineageKeys.addTo(new ConfigDef())))))))
-            .define(
+    public static final ConfigDef CONFIG_DEF = BalanceSettings.addTo(WalKeys.addTo(HttpTokenSettings.addTo(InstalledFeatures.nodeKeys())))
+.define(
                     STORAGE_URI,
                     STRING,
                     "",
@@ -73,14 +65,6 @@ public final class FreshetKeys {
                     "The URI of the object store: file:///path, or s3://bucket?endpoint=…&region=…&pathStyle=true."
                             + " If empty, the directory 'objects' in the first log directory is used. All brokers"
                             + " in a cluster must use the same store.")
-            .define(
-                    LINK_SECRET,
-                    ConfigDef.Type.PASSWORD,
-                    null,
-                    LOW,
-                    "The secret from which brokers derive the key that encrypts the credentials of cluster links. It must be"
-                            + " the same on all brokers. If it is not set, brokers generate a key, share it with each other"
-                            + " and store it in their metadata directories. Set it if all brokers can lose their disks at once.")
             .define(
                     STORAGE_UPLOAD_BYTES,
                     LONG,
@@ -233,17 +217,6 @@ public final class FreshetKeys {
                             + " TLS settings if either address starts with https://. Controller-only nodes ignore it."
                             + " The registry is always served below /registry on http.listener.")
             .define(
-                    REGISTRY_ACCESS,
-                    STRING,
-                    "auto",
-                    ConfigDef.ValidString.in("auto", "read", "write"),
-                    MEDIUM,
-                    "The access allowed to the schema registry over HTTP: read, write or auto. auto allows changes by"
-                            + " authenticated users, subject to their ACLs. It allows anonymous changes only if there"
-                            + " is no authorizer, and either the registry is served on loopback addresses only or"
-                            + " other hosts can use Kafka without authentication too. write also allows anonymous"
-                            + " changes in other cases, subject to the ACLs of User:ANONYMOUS.")
-            .define(
                     SSL_KEYSTORE_KEY_LOCATION,
                     STRING,
                     "",
@@ -273,71 +246,6 @@ public final class FreshetKeys {
                             + " required: the same requests in any case; use it if clients have only OAUTHBEARER tokens."
                             + " all: metrics requests as well. none: no requests; the console is then read-only,"
                             + " and it shows records only if no authorizer is configured.")
-            .define(
-                    CONSOLE_SCHEMA_REGISTRY,
-                    PASSWORD,
-                    "",
-                    MEDIUM,
-                    "The URL of a Confluent-compatible schema registry. The console uses it to decode messages in"
-                            + " topics that do not set table.schema.registry or a table format with schemas. If empty, it uses the"
-                            + " built-in registry.")
-            .define(
-                    AllowedRegistries.KEY,
-                    ConfigDef.Type.LIST,
-                    AllowedRegistries.ANY,
-                    AllowedRegistries.VALIDATOR,
-                    MEDIUM,
-                    "The URLs, without credentials, that topics may use in table.schema.registry, and links in"
-                            + " --source-registry. * allows any URL, and an"
-                            + " empty list allows none. Set it to the same value on all brokers and controllers.")
-            .define(
-                    TABLE_WAREHOUSE_URI,
-                    STRING,
-                    "",
-                    MEDIUM,
-                    "The object store that holds tables, under the prefix tables/. The format is the same as for"
-                            + " storage.uri. If empty, storage.uri is used. Must be the same on all brokers.")
-            .define(
-                    TABLE_WRITER_PROCESS,
-                    BOOLEAN,
-                    true,
-                    MEDIUM,
-                    "Whether tables are written by a separate process. If false, table writers share the broker's heap"
-                            + " and garbage collections, which uses less memory but slows down clients.")
-            .define(
-                    TABLE_WRITER_CPU_PERCENT,
-                    INT,
-                    50,
-                    ConfigDef.Range.between(1, 100),
-                    MEDIUM,
-                    "The share of the broker's CPUs, in percent, that table writers may use on a busy machine when"
-                            + " their tables are behind. Within table.lag.ms they use only as much of it as they"
-                            + " need. Spare CPU is always available to them.")
-            .define(
-                    TABLE_MAINTENANCE_INTERVAL_MS,
-                    LONG,
-                    3_600_000L,
-                    ConfigDef.Range.between(1_000L, 30 * 86_400_000L),
-                    LOW,
-                    "The average interval between table maintenance runs, in milliseconds. Maintenance compacts"
-                            + " small files, expires old snapshots and deletes orphaned files.")
-            .define(
-                    TABLE_WRITER_SLOTS,
-                    INT,
-                    0,
-                    ConfigDef.Range.between(0, 64),
-                    LOW,
-                    "The number of table writers that run on this broker at the same time, for all tables. If 0,"
-                            + " there is one per core, but at most one per 256 MiB of heap, and between 2 and 16.")
-            .define(
-                    TABLE_CATALOG_ACCESS,
-                    STRING,
-                    "auto",
-                    ConfigDef.ValidString.in("auto", "read", "write"),
-                    MEDIUM,
-                    "The access allowed to the table catalog on the HTTP listener: read, write or auto. auto allows"
-                            + " writes if the listener authenticates users (subject to their ACLs) or is bound to a"
-                            + " loopback address, and is read-only otherwise.")
             .define(
                     STORAGE_ISOLATION_TIMEOUT_MS,
                     LONG,
@@ -391,6 +299,10 @@ public final class FreshetKeys {
                     "Whether the broker is drained: its partitions move to other brokers and it is assigned no new"
                             + " ones. This is a dynamic per-broker configuration (freshet broker drain, or"
                             + " kafka-configs.sh --entity-type brokers); it has no effect in a configuration file.");
+
+    /** The topic configurations of all features, by name. */
+    public static final Map<String, ConfigDef.ConfigKey> FEATURE_TOPIC_KEYS = InstalledFeatures.TOPIC_KEYS.stream()
+        .flatMap(keys -> keys.definition().configKeys().values().stream()).collect(Collectors.toUnmodifiableMap(key -> key.name, key -> key));
 
     private FreshetKeys() {}
 }

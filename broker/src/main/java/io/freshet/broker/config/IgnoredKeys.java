@@ -88,7 +88,7 @@ public final class IgnoredKeys {
     }
 
     /** The rows of the table in the configuration reference. */
-    static String markdown() {
+    public static String markdown() {
         return GROUPS.stream()
                 .map(group -> "| `" + String.join("`, `", group.patterns) + "` | " + group.reason + " |\n")
                 .collect(Collectors.joining());

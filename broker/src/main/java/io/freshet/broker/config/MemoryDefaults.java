@@ -33,7 +33,7 @@ final class MemoryDefaults {
         }
         Map<String, String> all = new TreeMap<>(addTo(configured, directMemoryBytes));
         if (writerHeapMib == 0) {
-            all.putIfAbsent(FreshetKeys.TABLE_WRITER_PROCESS, "false");
+            all.putIfAbsent("table.writer.process", "false");
         }
         if (directMemoryBytes < ENOUGH_BYTES && !all.containsKey(FreshetKeys.CACHE_TAIL_BYTES)) {
             long bytes = Math.max(directMemoryBytes, LEAST_BYTES);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.config;
 
+import io.freshet.broker.InstalledFeatures;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -44,11 +45,11 @@ public final class Secrets {
 
     /** The type of a topic's configuration key; empty if it is unknown. */
     public static Optional<ConfigDef.Type> topicType(String name) {
-        ConfigDef.ConfigKey key = TableKeys.TOPIC_CONFIG_DEF.configKeys().get(name);
+        ConfigDef.ConfigKey key = FreshetKeys.FEATURE_TOPIC_KEYS.get(name);
         if (key != null) {
             return Optional.of(key.type);
         }
-        return TableKeys.isOne(name) || name.equals(WalKeys.WAL_LANE)
+        return InstalledFeatures.ownsTopicKey(name) || name.equals(WalKeys.WAL_LANE)
                 ? Optional.of(ConfigDef.Type.STRING)
                 : LogConfig.configType(name);
     }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.config;
 
+import io.freshet.broker.InstalledFeatures;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.SavedText;
-import io.freshet.common.table.ExternalCatalog;
 import io.freshet.metadata.mirror.MirrorMode;
 import io.freshet.protocol.KafkaServerConfig;
 import java.net.InetAddress;
@@ -56,7 +56,7 @@ public final class ServerConfig {
     private final String httpListener;
     private final String registryListener;
     private final Optional<AuthorizerSettings> authorizer;
-    private final Optional<ExternalCatalog> tableCatalog;
+    
     private final List<String> notes;
     private final RenewableValues renewable;
     private final Map<String, Integer> secondPorts;
@@ -99,9 +99,8 @@ public final class ServerConfig {
         this.registryListener = httpAddress(FreshetKeys.REGISTRY_LISTENER);
         checkRegistryListener();
         this.authorizer = AuthorizerSettings.of(values);
-        this.tableCatalog = CatalogKeys.of(kafka);
-        LineageKeys.check(kafka);
-        authorizer.ifPresent(settings -> settings.checkNodes(quorum));
+        InstalledFeatures.ALL.forEach(feature -> all.addAll(feature.validate(kafka)));
+authorizer.ifPresent(settings -> settings.checkNodes(quorum));
         all.addAll(FileNotes.of(kafka, values));
         this.notes = List.copyOf(all);
     }
@@ -261,10 +260,7 @@ public final class ServerConfig {
         return authorizer;
     }
 
-    /** The catalog of tables, if it is outside of the cluster. */
-    public Optional<ExternalCatalog> tableCatalog() {
-        return tableCatalog;
-    }
+
 
     /** Settings that were taken and have no effect, or another one than in Kafka; a sentence each. */
     List<String> notes() {
@@ -379,7 +375,7 @@ public final class ServerConfig {
     }
 
     /** Whether all client listeners are PLAINTEXT, and other machines reach one of them. */
-    boolean isKafkaOpenToOthers() {
+    public boolean isKafkaOpenToOthers() {
         List<Endpoint> listeners = clientListeners();
         return listeners.stream().allMatch(listener -> listener.securityProtocol() == SecurityProtocol.PLAINTEXT)
                 && listeners.stream().anyMatch(listener -> !isLoopback(listener.host()));

@@ -8,7 +8,7 @@ package io.freshet.broker.feature;
  */
 public interface Feature extends AutoCloseable {
     /** Called once, when the broker accepts clients. Work that uses a Kafka client of this cluster begins here. Must not block. */
-    default void onServing() {}
+    default void onServing(BrokerStatus status) {}
 
     /** Called once, while the broker still accepts clients, or without {@link #onServing} if the start fails. */
     @Override

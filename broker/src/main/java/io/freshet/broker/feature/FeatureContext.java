@@ -48,7 +48,7 @@ public record FeatureContext(
         Topics topics,
         Endpoints endpoints,
         Cluster cluster,
-        BuiltInRegistry registry) {
+        SharedServices shared) {
 
     /** Time, randomness and metrics of this process. */
     public record Services(Clock clock, Scheduler scheduler, Randomness randomness, MeterRegistry meters) {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.group;
 
+import io.freshet.broker.InstalledFeatures;
 import io.freshet.broker.api.CallContext;
 import io.freshet.broker.api.Replies;
 import io.freshet.broker.api.Rights;
@@ -38,10 +39,6 @@ import org.apache.kafka.coordinator.group.streams.StreamsGroupHeartbeatResult;
 final class StreamsGroupApis {
     /** Failed topics that a member is told by name. */
     private static final int MOST_NAMED_FAILURES = 3;
-
-    /** The broker creates the table and the namespace that these topic configurations specify. */
-    private static final Set<String> TABLE_NAME_CONFIGS =
-            Set.of("table.name", "table.namespace", "automq.table.topic.namespace");
 
     private final GroupCoordinator coordinator;
     private final StreamsTopics topics;
@@ -110,7 +107,7 @@ final class StreamsGroupApis {
             addDetail(beat.data(), "Unauthorized to CREATE on topics " + String.join(", ", refused) + ".");
             return;
         }
-        if (choosesTableName(beat) && !rights.allowsCluster(request, AclOperation.CREATE)) {
+        if (setsRestrictedKey(beat) && !rights.allowsCluster(request, AclOperation.CREATE)) {
             addDetail(
                     beat.data(),
                     "Unauthorized to CREATE on the cluster, which table.name and table.namespace require in a topology.");
@@ -128,10 +125,10 @@ final class StreamsGroupApis {
         }
     }
 
-    private static boolean choosesTableName(StreamsGroupHeartbeatResult beat) {
+    private static boolean setsRestrictedKey(StreamsGroupHeartbeatResult beat) {
         return beat.creatableTopics().values().stream()
                 .flatMap(topic -> topic.configs().stream())
-                .anyMatch(config -> TABLE_NAME_CONFIGS.contains(config.name()));
+                .anyMatch(config -> InstalledFeatures.TOPIC_KEYS.stream().anyMatch(keys -> keys.needsAuthorization(config.name())));
     }
 
     private static void addDetail(StreamsGroupHeartbeatResponseData beat, String detail) {

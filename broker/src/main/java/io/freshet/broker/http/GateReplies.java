@@ -2,8 +2,8 @@
 package io.freshet.broker.http;
 
 import io.freshet.common.FreshetException;
-import io.freshet.console.WebReply;
-import io.freshet.console.WebRequest;
+import io.freshet.http.WebReply;
+import io.freshet.http.WebRequest;
 
 /** Responses to requests that fail authentication. */
 final class GateReplies {

@@ -2,11 +2,11 @@
 package io.freshet.broker.http;
 
 import io.freshet.broker.peers.Question;
-import io.freshet.console.Route;
-import io.freshet.console.WebGate;
-import io.freshet.console.WebReply;
-import io.freshet.console.WebRoute;
-import io.freshet.console.WebRoutes;
+import io.freshet.http.Route;
+import io.freshet.http.WebGate;
+import io.freshet.http.WebReply;
+import io.freshet.http.WebRoute;
+import io.freshet.http.WebRoutes;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

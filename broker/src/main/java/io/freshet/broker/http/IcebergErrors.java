@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.http;
 
-import io.freshet.console.WebReply;
-import io.freshet.console.WebRequest;
+import io.freshet.http.WebReply;
+import io.freshet.http.WebRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 

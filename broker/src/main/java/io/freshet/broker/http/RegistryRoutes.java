@@ -3,10 +3,10 @@ package io.freshet.broker.http;
 
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
-import io.freshet.common.registry.RegistryService;
-import io.freshet.console.WebReply;
-import io.freshet.console.WebRequest;
-import io.freshet.console.WebRoutes;
+import io.freshet.common.registry.RegistryStore;
+import io.freshet.http.WebReply;
+import io.freshet.http.WebRequest;
+import io.freshet.http.WebRoutes;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +70,7 @@ public final class RegistryRoutes {
     }
 
     private void add(HttpRoutes routes, String template, int rootSegments) {
-        routes.withBodyLimit(RegistryService.MAX_BODY_BYTES)
+        routes.withBodyLimit(RegistryStore.MAX_COMMIT_BYTES)
                 .withErrorFormat(RegistryReplies::error)
                 .add(
                         METHODS,

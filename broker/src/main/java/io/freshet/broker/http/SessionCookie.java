@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.http;
 
-import io.freshet.console.WebRequest;
+import io.freshet.http.WebRequest;
 import java.util.Optional;
 
 /**

@@ -5,7 +5,7 @@ import io.freshet.broker.http.HttpRoutes;
 import io.freshet.broker.http.Permission;
 import io.freshet.common.runtime.Scheduler;
 import io.freshet.common.runtime.Threads;
-import io.freshet.console.WebReply;
+import io.freshet.http.WebReply;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,31 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.broker.metrics;
 
+import io.freshet.broker.MetricGroup;
 import java.util.Arrays;
 import java.util.List;
 
-/** What the server's own meters mean, for docs/reference/metrics.md. A test fails when a released one is missing here. */
-final class OwnMeters {
+/** Describes the metrics of the server itself. Features declare theirs. */
+public final class OwnMeters {
     private OwnMeters() {}
 
-    /** One meter, or a family that shares a beginning and a meaning. */
-    record Meter(String name, String labels, String meaning) {}
-
-    /** One topic of the page. */
-    record Part(String title, List<Meter> meters) {}
-
-    private static Part part(String title, String rows) {
-        return new Part(
-                title,
-                rows.lines()
-                        .map(row -> row.split("\\|", 3))
-                        .map(row -> new Meter(row[0].strip(), row[1].strip(), row[2].strip()))
-                        .toList());
-    }
-
-    static List<Part> all() {
-        return Arrays.asList(
-                part("Client requests", """
+    public static List<MetricGroup> all() {
+return Arrays.asList(
+                MetricGroup.of("Client requests", """
                         freshet_network_requests_seconds | api | Time from receiving a complete request to sending its response
                         freshet_network_produce_seconds | | Histogram of the time from receiving a produce request to sending its response
                         freshet_network_bytes_in_bytes_total | | Request bytes received
@@ -45,18 +31,18 @@ final class OwnMeters {
                         freshet_fetch_bytes_total | | Record bytes in fetch responses
                         freshet_fetch_unanswered | | Fetch requests waiting for records
                         """),
-                part("HTTP listeners", """
+                MetricGroup.of("HTTP listeners", """
                         freshet_http_connections | listener | Open connections of `http.listener` or `registry.listener`
                         freshet_http_waiting | listener | Connections whose first request is waiting because the listener is busy
                         freshet_http_rejected_total | listener | Requests that were rejected, and slow connections that were closed, because the listener was busy
                         """),
-                part("TLS and connections between brokers", """
+                MetricGroup.of("TLS and connections between brokers", """
                         freshet_tls_certificate_expiry_seconds | listener | Time until the first certificate of the listener's chain expires; negative afterward
                         freshet_tls_certificate_validity_seconds | listener | Length of that certificate's validity period
                         freshet_tls_renewal_rejected | listener | 1 while the listener keeps its old keys and certificates because the new ones cannot be used
                         freshet_peers_unreachable | | Active brokers that this broker cannot connect to, or that deny its requests
                         """),
-                part("Block WAL", """
+                MetricGroup.of("Block WAL", """
                         freshet_wal_used | | Bytes in use in the ring buffer
                         freshet_wal_capacity | | Size of the ring buffer in bytes
                         freshet_wal_pending | | Bytes that are not durable yet
@@ -66,7 +52,7 @@ final class OwnMeters {
                         freshet_wal_records_total | | Entries written durably
                         freshet_wal_payload_bytes_total | | Payload bytes written durably
                         """),
-                part("S3 WAL", """
+                MetricGroup.of("S3 WAL", """
                         freshet_wal_s3_used | | Bytes in slots (S3 WAL objects) that are still needed
                         freshet_wal_s3_pending | | Bytes that are not durable yet
                         freshet_wal_s3_inflight | | Slots with a PUT in flight
@@ -89,7 +75,7 @@ final class OwnMeters {
                         freshet_wal_s3_sealed_freed_total | | Sealed WALs whose slots were deleted
                         freshet_wal_s3_sealed_retired_total | | Sealed WALs removed from the metadata
                         """),
-                part("Express WAL", """
+                MetricGroup.of("Express WAL", """
                         freshet_wal_express_stores_available | | Stores that receive copies of slots: 3 normally, and at least 2 for writes to succeed
                         freshet_wal_express_used | | Bytes in slots that are still needed
                         freshet_wal_express_pending | | Bytes that are not durable yet
@@ -107,13 +93,13 @@ final class OwnMeters {
                         freshet_wal_express_records_total | | Entries written durably
                         freshet_wal_express_bytes_total | | Slot bytes written durably, counted once for all copies
                         """),
-                part("WAL stores", """
+                MetricGroup.of("WAL stores", """
                         freshet_wal_store_requests_total | store, op, outcome | Requests to a store of `wal.express.uris` or `wal.s3.uri`. They are not included in `freshet_objectstore_*`
                         freshet_wal_store_bytes_total | store, op | Bytes transferred by successful requests
                         freshet_wal_store_latency_seconds | store, op | Request latency
                         freshet_wal_store_retries_total | store, op | Retried requests
                         """),
-                part("Uploads and tail cache", """
+                MetricGroup.of("Uploads and tail cache", """
                         freshet_storage_overloaded | | 1 while produce requests wait for uploads
                         freshet_storage_append_throttled_total | | Appends rejected because uploads are lagging
                         freshet_storage_tail_bytes | | Acknowledged bytes in the tail cache
@@ -132,14 +118,14 @@ final class OwnMeters {
                         freshet_storage_takeover_records_total | | Entries read from the WALs of other brokers
                         freshet_storage_takeover_waits_total | | Partitions that waited for another broker's WAL to be sealed
                         """),
-                part("Object store", """
+                MetricGroup.of("Object store", """
                         freshet_objectstore_requests_total | op, outcome | Requests to the object store
                         freshet_objectstore_bytes_total | op | Bytes transferred by successful requests
                         freshet_objectstore_latency_seconds | op | Request latency
                         freshet_objectstore_retries_total | op | Retried requests
                         freshet_objectstore_fencing_failed | store | 1 while the store ignores conditional writes, which suspends WAL writes and takeovers in it
                         """),
-                part("Reads", """
+                MetricGroup.of("Reads", """
                         freshet_storage_read_tail_total | | Reads served from the tail cache
                         freshet_storage_read_segments_total | | Reads served from objects
                         freshet_storage_read_reloads_total | | Reads restarted because an object was replaced
@@ -160,7 +146,7 @@ final class OwnMeters {
                         freshet_catchup_rate_bytes | | Current rate limit for catch-up reads, in bytes per second
                         freshet_catchup_delayed_reads_total | | Catch-up reads that were throttled
                         """),
-                part("Retention, compaction and deletion", """
+                MetricGroup.of("Retention, compaction and deletion", """
                         freshet_retention_segments_total | | Segments deleted by retention
                         freshet_retention_failures_total | | Failures to apply retention to a partition
                         freshet_compaction_objects | | Objects that contain live data
@@ -189,7 +175,7 @@ final class OwnMeters {
                         freshet_storage_orphans_deleted_total | | Orphaned objects deleted (objects never committed to the metadata)
                         freshet_storage_orphan_slots_deleted_total | | Orphaned S3 WAL slots deleted
                         """),
-                part("Metadata quorum and partition handover", """
+                MetricGroup.of("Metadata quorum and partition handover", """
                         freshet_node_ready | | 1 while /readyz returns ok
                         freshet_membership_isolated | | 1 while this broker has released its partitions because it cannot reach the object store
                         freshet_membership_lease_extended | | 1 while this broker has no lease, and serves the partitions on its S3 WAL without the quorum
@@ -218,63 +204,6 @@ final class OwnMeters {
                         freshet_handover_parked_seconds | | Time that writes were paused during a handover
                         freshet_handover_unparked_total | | Partitions that stayed on this broker after an aborted handover
                         freshet_handover_indeterminate_total | | Handovers whose outcome was unknown and had to be looked up
-                        """),
-                part("Zones", """
-                        freshet_zone_bytes_total | kind, from, to | Record bytes sent over the network between zones: `produce` and `fetch` between a client and a broker, `relay` and `tail` between brokers. A client without a zone is `unknown`. Only brokers with `broker.rack` report zone metrics
-                        freshet_zone_routing_enabled | | 1 while `zone.routing` is in effect on this broker
-                        freshet_zone_proxied_bytes_total | kind | Record bytes that this broker received (`produce`) or served (`fetch`) for leaders in other zones
-                        freshet_zone_reader_partitions | | Partitions of other brokers that this broker serves as a zone reader
-                        freshet_zone_reader_failures_total | peer | Failed requests of this zone reader to a `leader` or to the object `store`
-                        freshet_zone_relay_held_bytes | | Memory of the produce requests that this broker is relaying
-                        freshet_zone_relay_errors_total | reason | Failures of this broker as a relay: `put` or `get` of an object, an unreachable `owner`, or `full` memory
-                        freshet_zone_store_writes_total | kind | Objects that this broker wrote as a relay
-                        freshet_zone_store_reads_total | kind | Object store requests that read a relay's object (`relay`), or a slot of another broker from the object store (`tail`) or from a WAL store (`wal`)
-                        """),
-                part("Cluster links", """
-                        freshet_link_topics | link, phase | Linked topics by phase. The active broker with the lowest ID reports all link gauges
-                        freshet_link_problems | link | Problems that `freshet link status` lists
-                        freshet_link_lag_records | link, topic | Offsets of the source that are not copied yet; absent while unknown
-                        freshet_link_lag_seconds | link, topic | Time since the copy last had all records of the source
-                        freshet_link_feed_lag_records | link, topic | Offsets of a switched topic that the source does not have yet; absent while unknown
-                        freshet_link_forwarded_records_total | link | Records that this broker forwarded and the source acknowledged
-                        freshet_link_forwarded_bytes_total | link | Bytes of those records, as their producers sent them
-                        freshet_link_forward_errors_total | link | Batches that this broker failed to forward, or that the source rejected
-                        freshet_link_held_requests_total | | Produce requests that waited on this broker during a switch, a return or a backlog of forwarded writes
-                        """),
-                part("Schema registry", """
-                        freshet_registry_requests_seconds | outcome | Latency of authenticated HTTP requests to the schema registry, by outcome: `success`, `not_found`, `rejected` (other 4xx statuses) or `error` (5xx)
-                        """),
-                part("Tables", """
-                        freshet_table_age_seconds | topic | Maximum time that new records may have been waiting to be published. Alert when it is several times `table.lag.ms`
-                        freshet_table_append_to_visible_seconds | topic | Histogram, per commit, of the maximum time that a record may have waited since it was appended or since this broker took over the table
-                        freshet_table_event_to_visible_seconds | topic | Histogram, per commit, of the age of the oldest record, based on its timestamp
-                        freshet_table_paused | topic | 1 if the table needs operator action or an operator paused it; `freshet table info` shows the reason
-                        freshet_table_stalled | topic | 1 if the table does not advance although the broker keeps retrying; `freshet table info` shows the reason
-                        freshet_table_dead_letters | topic | Records that are dead letters instead of rows, until they are repaired or deleted; NaN until the broker has opened the table
-                        freshet_table_without_publisher | | Tables that no broker publishes, plus those assigned to this broker while its table service cannot start
-                        freshet_table_rows_total | topic | Rows committed
-                        freshet_table_skipped_records_total | topic | Records that publishing skipped, for example because of `table.errors=skip`
-                        freshet_table_commits_total | topic | Commits that added rows or skipped offset gaps
-                        freshet_table_files_total | topic | Data files and delete files added by commits
-                        freshet_table_conflicts_total | topic | Commits rejected because another writer had changed the table's offsets
-                        freshet_table_index_keys | topic | Live keys in the key index of an upsert table
-                        freshet_table_index_bytes | topic | Size of the key index, on disk and in write buffers
-                        freshet_table_index_rebuilds_total | topic | Rebuilds of the key index from the whole table, for example after the table moved to this broker
-                        freshet_table_index_rows_read_total | topic | Rows of data files that the key index has read: those of commits, compactions and rebuilds
-                        freshet_table_index_rows_remaining | topic | Rows that the key index has to read before the table continues
-                        freshet_table_failures_total | topic | Failed publishing rounds; the next round resumes from the table's committed offsets
-                        freshet_table_writers | topic | Writers that contributed to the latest commit
-                        freshet_table_writer_demand | topic | Writer slots that the table needs to keep `table.lag.ms`, as a fraction. Scale brokers by its sum
-                        freshet_table_tasks_total | result, topic | Tasks of commits with several writers: `committed`, `dropped` or `failed`
-                        freshet_table_writing_seconds | topic | Per commit, the time until all writers had completed their data files
-                        freshet_table_committing_seconds | topic | Per commit, the committer's time from complete data files to the new snapshot
-                        freshet_table_slots | | Writer slots of this broker, once it has started its table service
-                        freshet_table_slots_used | | Writer slots in use, for tables of this broker and of others
-                        freshet_table_slots_waiting | | Tables that wait for a writer slot
-                        freshet_table_lineage_sent_total | receiver | Lineage events that the `url` or the `topic` has accepted
-                        freshet_table_lineage_failures_total | receiver | Failed attempts to send a lineage event
-                        freshet_table_lineage_dropped_total | receiver | Lineage events that were discarded because they were rejected, their retries failed, or the queue was full
-                        freshet_table_lineage_read_failures_total | | Failed reads of table metadata for lineage events
                         """));
     }
 }

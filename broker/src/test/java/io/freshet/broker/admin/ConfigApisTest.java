@@ -2,25 +2,17 @@
 package io.freshet.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.freshet.broker.api.Rights;
-import io.freshet.broker.config.TableKeys;
 import io.freshet.broker.fake.ControlFixture;
-import io.freshet.broker.fake.MemoryPartitionLogs;
-import io.freshet.metadata.FreshetVersion;
-import io.freshet.protocol.Caller;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
@@ -37,7 +29,6 @@ import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 import org.apache.kafka.common.requests.ListConfigResourcesRequest;
 import org.apache.kafka.common.requests.ListConfigResourcesResponse;
-import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -221,72 +212,6 @@ class ConfigApisTest {
                 .containsExactly(Map.entry("segment.ms", "9"));
     }
 
-    @Test
-    void aRangeOfTableBrokersIsRejectedWhileOldBrokersMayRun() {
-        ConfigChangeValidation validation = ConfigChangeValidation.of(broker.configs.values());
-        Map<String, String> range = Map.of("table.brokers", "100-");
-
-        validation.validateLevel(TOPIC, range, FreshetVersion.BROKER_RANGES);
-        validation.validateLevel(TOPIC, Map.of("table.brokers", "4,5"), FreshetVersion.TABLES);
-        assertThatThrownBy(() -> validation.validateLevel(TOPIC, range, FreshetVersion.TABLES))
-                .isInstanceOf(InvalidConfigurationException.class)
-                .hasMessageContaining("freshet.version=4");
-    }
-
-    @Test
-    void anInvalidUpsertAliasIsRejectedUnlessItIsAlreadyStored() {
-        ConfigChangeValidation validation = ConfigChangeValidation.of(broker.configs.values());
-        String alias = "automq.table.topic.upsert.enable";
-
-        for (String value : List.of("True", "ture", "")) {
-            assertThatThrownBy(() -> validation.validate(TOPIC, Map.of(alias, value), Map.of(alias, "true")))
-                    .isInstanceOf(InvalidConfigurationException.class)
-                    .hasMessageContaining(alias + " must be true or false");
-            TableKeys.checkUpsertAlias(Map.of(alias, value, "segment.ms", "9"), Map.of(alias, value));
-        }
-        TableKeys.checkUpsertAlias(Map.of(alias, "true"), Map.of());
-        TableKeys.checkUpsertAlias(Map.of(alias, "false"), Map.of());
-    }
-
-    @Test
-    void alterConfigsRequiresCreateToChooseATableName() {
-        try (ControlFixture guarded =
-                new ControlFixture(Map.of(), new MemoryPartitionLogs(), null, new WithoutCreate())) {
-            guarded.cluster.createTopic("events", 1);
-            Map.of("table.name", Errors.TOPIC_AUTHORIZATION_FAILED, "segment.ms", Errors.NONE)
-                    .forEach((name, error) -> {
-                        AlterConfigsRequest.Config config =
-                                new AlterConfigsRequest.Config(List.of(new AlterConfigsRequest.ConfigEntry(name, "9")));
-                        AlterConfigsResponse response = guarded.call(
-                                new AlterConfigsRequest.Builder(Map.of(TOPIC, config), false).build((short) 2));
-                        assertThat(response.errorCounts()).containsOnlyKeys(error);
-                    });
-            assertThat(guarded.cluster.image().configs().configMapForResource(TOPIC))
-                    .containsOnlyKeys("segment.ms");
-        }
-    }
-
-    private record WithoutCreate() implements Rights {
-        @Override
-        public boolean allows(Caller caller, AclOperation operation, ResourceType type, String name) {
-            return allowsSome(caller, operation, type);
-        }
-
-        @Override
-        public boolean shows(Caller caller, AclOperation operation, ResourceType type, String name) {
-            return allowsSome(caller, operation, type);
-        }
-
-        @Override
-        public boolean allowsSome(Caller caller, AclOperation operation, ResourceType type) {
-            return operation != AclOperation.CREATE;
-        }
-
-        @Override
-        public int operations(Caller caller, ResourceType type, String name) {
-            return 0;
-        }
-    }
 
     @Test
     void aTopicNamesItsWalLane() {

@@ -53,7 +53,7 @@ class MemoryDefaultsTest {
 
     @Test
     void tablesAreWrittenInTheBrokerIfTheLimitHasNoRoomForAWriter() {
-        String key = FreshetKeys.TABLE_WRITER_PROCESS;
+        String key = "table.writer.process";
 
         assertThat(MemoryDefaults.addTo(minimal(), 331 * MIB, 0L)).containsEntry(key, "false");
         assertThat(MemoryDefaults.addTo(Map.of(key, "true"), 331 * MIB, 0L)).containsEntry(key, "true");

@@ -3,10 +3,8 @@ package io.freshet.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,18 +41,4 @@ class SecretsTest {
         assertThat(Secrets.isSecret(STRING, value)).isFalse();
     }
 
-    @Test
-    void passwordsAndUnknownKeysOfATopicAreHidden() {
-        assertThat(Secrets.hideInTopic(
-                        Map.of("table.schema.registry", "x", "unknown", "x", "retention.ms", "1", "wal.lane", "s3")))
-                .isEqualTo(Map.of(
-                        "table.schema.registry",
-                        "[hidden]",
-                        "unknown",
-                        "[hidden]",
-                        "retention.ms",
-                        "1",
-                        "wal.lane",
-                        "s3"));
-    }
 }

@@ -4,6 +4,7 @@ package io.freshet.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.freshet.broker.RestrictedKeyFeature;
 import io.freshet.broker.api.Rights;
 import io.freshet.broker.fake.ControlFixture;
 import io.freshet.broker.fake.MemoryPartitionLogs;
@@ -116,10 +117,10 @@ class StreamsGroupTest {
     }
 
     @Test
-    void aTopologyCannotChooseATableNameWithoutCreateOnTheCluster() {
+    void aTopologyCannotSetARestrictedKeyWithoutCreateOnTheCluster() {
         broker.cluster.createTopic(SOURCE, 1);
         rights.isDenied = true;
-        KeyValue name = new KeyValue().setKey("table.name").setValue("payments");
+        KeyValue name = new KeyValue().setKey(RestrictedKeyFeature.KEY).setValue("payments");
         int epoch = join(SOURCE, List.of(name)).memberEpoch();
 
         await().atMost(Duration.ofSeconds(20))

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.freshet.broker.fake.ManualScheduler;
 import io.freshet.broker.traffic.TopicTraffic;
 import io.freshet.broker.traffic.TrafficByTopic;
-import io.freshet.console.WebReply;
+import io.freshet.http.WebReply;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.charset.StandardCharsets;

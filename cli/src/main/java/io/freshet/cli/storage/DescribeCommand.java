@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.broker.inspect.StoragePages;
-import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.output.Printing;
+import io.freshet.command.http.HttpLogin;
+import io.freshet.command.output.Printing;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.StreamSegment;
+import io.freshet.server.inspect.StoragePages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

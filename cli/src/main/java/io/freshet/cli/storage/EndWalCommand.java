@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.output.Printing;
+import io.freshet.command.http.HttpLogin;
+import io.freshet.command.output.Printing;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.runtime.Threads;

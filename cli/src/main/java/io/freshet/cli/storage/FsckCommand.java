@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.broker.config.FreshetKeys;
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.inspect.StoragePages;
-import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.output.Printing;
+import io.freshet.command.http.HttpLogin;
+import io.freshet.command.output.Printing;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.recovery.Fsck;
 import io.freshet.recovery.OpenStore;
 import io.freshet.recovery.Rebuild;
 import io.freshet.recovery.RebuiltNode;
+import io.freshet.server.inspect.StoragePages;
+import io.freshet.tables.api.TableBrokerKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,7 +179,7 @@ final class FsckCommand implements Callable<Integer> {
         RebuiltNode node = config.map(this::configuredNode).orElseGet(this::localNode);
         String uri = storeOption.required();
         String tablesUri = Optional.ofNullable(warehouse)
-                .or(() -> config.map(given -> given.kafka().getString(FreshetKeys.TABLE_WAREHOUSE_URI)))
+                .or(() -> config.map(given -> given.kafka().getString(TableBrokerKeys.TABLE_WAREHOUSE_URI)))
                 .filter(given -> !given.isEmpty())
                 .orElse(uri);
         try (OpenStore store = OpenStore.open(uri)) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.broker.inspect.StoragePages;
-import io.freshet.cli.http.HttpLogin;
+import io.freshet.command.http.HttpLogin;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.recovery.TopicMap;
+import io.freshet.server.inspect.StoragePages;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

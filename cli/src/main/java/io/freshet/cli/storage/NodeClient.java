@@ -2,13 +2,13 @@
 package io.freshet.cli.storage;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.freshet.broker.inspect.StoragePages;
-import io.freshet.cli.http.HttpLogin;
-import io.freshet.cli.http.NodeHttp;
+import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.NodeHttp;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.stream.LiveObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.recovery.NodeStorage;
+import io.freshet.server.inspect.StoragePages;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

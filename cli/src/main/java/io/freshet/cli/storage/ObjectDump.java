@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.cli.storage;
 
-import io.freshet.cli.output.Printing;
+import io.freshet.command.output.Printing;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.StateBlock;
 import io.freshet.storage.format.BlockEntry;

@@ -2,7 +2,7 @@
 package io.freshet.cli.storage;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.cli.output.Printing;
+import io.freshet.command.output.Printing;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.metadata.MetadataFormat.Voter;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The interfaces between a broker and the schema registry, whose libraries are loaded on first use. */
+/** The key-value store that the metadata quorum provides to the schema registry. */
 @NullMarked
 package io.freshet.common.registry;
 

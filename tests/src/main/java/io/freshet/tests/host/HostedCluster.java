@@ -6,11 +6,11 @@ import static io.freshet.tests.host.HostedSettings.CONTROLLER_LISTENER;
 import static java.util.Objects.requireNonNull;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.server.BrokerServer;
-import io.freshet.broker.server.NodeServer;
 import io.freshet.common.runtime.Threads;
 import io.freshet.metadata.MetadataFormat;
 import io.freshet.metadata.MetadataFormat.Voter;
+import io.freshet.server.BrokerServer;
+import io.freshet.server.NodeServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

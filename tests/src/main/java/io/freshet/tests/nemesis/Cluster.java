@@ -2,9 +2,9 @@
 package io.freshet.tests.nemesis;
 
 import io.freshet.cli.KafkaStorage;
-import io.freshet.cli.fleet.Fleet;
-import io.freshet.cli.fleet.FleetNode;
-import io.freshet.cli.fleet.NodeProcess;
+import io.freshet.cli.local.NodeProcess;
+import io.freshet.command.local.Fleet;
+import io.freshet.command.local.FleetNode;
 import io.freshet.common.FreshetException;
 import java.io.IOException;
 import java.io.Reader;

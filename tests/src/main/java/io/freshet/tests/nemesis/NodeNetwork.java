@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.nemesis;
 
-import io.freshet.cli.fleet.FleetNode;
+import io.freshet.command.local.FleetNode;
 import java.util.List;
 
 /** A network in which each node of a {@link Cluster} has its own namespace. */

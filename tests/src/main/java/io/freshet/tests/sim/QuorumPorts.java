@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim;
 
-import io.freshet.broker.server.QuorumWals;
+import io.freshet.server.quorum.QuorumWals;
 import io.freshet.storage.StreamMetadata;
 import io.freshet.storage.compact.CompactionMetadata;
 import io.freshet.wal.s3.WalRegistry;

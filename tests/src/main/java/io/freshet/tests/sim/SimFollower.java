@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim;
 
-import io.freshet.broker.server.QuorumWals;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.IdRange;
@@ -14,6 +13,7 @@ import io.freshet.common.stream.StreamState;
 import io.freshet.metadata.ClusterController;
 import io.freshet.metadata.state.ClusterState;
 import io.freshet.metadata.state.ManifestStore;
+import io.freshet.server.quorum.QuorumWals;
 import io.freshet.storage.StreamMetadata;
 import java.util.ArrayList;
 import java.util.List;

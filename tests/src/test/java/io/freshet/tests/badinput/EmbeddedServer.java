@@ -2,8 +2,8 @@
 package io.freshet.tests.badinput;
 
 import io.freshet.broker.config.ServerConfig;
-import io.freshet.broker.server.BrokerServer;
 import io.freshet.metadata.MetadataFormat;
+import io.freshet.server.BrokerServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

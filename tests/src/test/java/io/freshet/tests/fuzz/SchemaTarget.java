@@ -2,12 +2,12 @@
 package io.freshet.tests.fuzz;
 
 import io.freshet.common.ErrorKind;
-import io.freshet.registry.avro.AvroFormat;
-import io.freshet.registry.format.ParsedSchema;
-import io.freshet.registry.format.SchemaFormat;
-import io.freshet.registry.json.JsonSchemaFormat;
-import io.freshet.registry.protobuf.ProtobufFormat;
-import io.freshet.schema.RegisteredSchema.Reference;
+import io.freshet.schemas.formats.RegisteredSchema.Reference;
+import io.freshet.schemas.registry.avro.AvroFormat;
+import io.freshet.schemas.registry.format.ParsedSchema;
+import io.freshet.schemas.registry.format.SchemaFormat;
+import io.freshet.schemas.registry.json.JsonSchemaFormat;
+import io.freshet.schemas.registry.protobuf.ProtobufFormat;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench.cluster;
 
-import io.freshet.cli.fleet.Fleet;
-import io.freshet.cli.fleet.FleetNode;
-import io.freshet.cli.fleet.NodeProcess;
+import io.freshet.cli.local.NodeProcess;
+import io.freshet.command.local.Fleet;
+import io.freshet.command.local.FleetNode;
 import io.freshet.tests.bench.Commands;
 import java.io.IOException;
 import java.nio.file.Path;

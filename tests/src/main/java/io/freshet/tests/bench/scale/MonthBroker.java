@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.bench.scale;
 
-import io.freshet.broker.server.QuorumMetadata;
 import io.freshet.common.stream.ObjectCommit;
 import io.freshet.common.stream.ObjectKeys;
 import io.freshet.common.stream.SegmentCommit;
@@ -10,6 +9,7 @@ import io.freshet.common.stream.SegmentReplacement.NewObject;
 import io.freshet.common.stream.StreamSegment;
 import io.freshet.metadata.ClusterController;
 import io.freshet.objectstore.ObjectStore;
+import io.freshet.server.quorum.QuorumMetadata;
 import io.freshet.storage.SegmentCheckpoint;
 import io.freshet.storage.compact.CompactionConfig;
 import io.freshet.storage.compact.CompactionPlanner;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.freshet.tests.sim.whole;
 
-import io.freshet.broker.server.LaneNames;
 import io.freshet.common.ErrorKind;
 import io.freshet.common.FreshetException;
 import io.freshet.common.stream.BlockWalMark;
 import io.freshet.metadata.MemberState;
 import io.freshet.metadata.WalLanes;
+import io.freshet.server.wal.LaneNames;
 import io.freshet.tests.sim.SimDisk;
 import io.freshet.tests.sim.quorum.Member;
 import io.freshet.tests.sim.quorum.QuorumWorld;

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker;
+
+import io.freshet.broker.api.Rights;
+import io.freshet.metadata.MetadataNode;
+import io.freshet.protocol.Caller;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+
+/** The topic configurations of a feature. Implementations are stateless. */
+public interface FeatureTopicKeys {
+    ConfigDef definition();
+
+    /** Whether the feature validates this key instead of Kafka. This can include aliases and misspellings. */
+    boolean owns(String name);
+
+    /**
+     * Called by the controller before it commits a topic's configuration.
+     *
+     * @param node the configuration of the controller
+     * @throws org.apache.kafka.common.errors.InvalidConfigurationException or a ConfigException, with the reason
+     */
+    void validate(AbstractConfig node, String topic, Map<String, String> configs, Map<String, String> existing);
+
+    /** Throws InvalidConfigurationException if a broker at this level of {@code freshet.version} could not read a value. */
+    void validateLevel(Map<String, String> configs, short level);
+
+    /** Whether {@link #denial} depends on this key. A streams topology can set such a key only with CREATE on the cluster. */
+    boolean needsAuthorization(String name);
+
+    /** Why the caller may not make the change, although it may create or configure the topic. Must not block. */
+    Optional<String> denial(Change change, Rights rights, MetadataNode metadata);
+
+    /** @param existing empty for a new topic */
+    record Change(Caller caller, String topic, Map<String, String> configs, Map<String, String> existing) {}
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.broker.feature;
+
+import io.freshet.protocol.ConnectedClient;
+import io.freshet.wal.s3.StoreStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+
+/**
+ * The state of a broker that accepts clients.
+ *
+ * @param bootstrap where Kafka clients reach this broker
+ * @param problems why this broker is not ready, and its warnings
+ * @param failoverWarning present if the default WAL of some brokers cannot fail over
+ */
+public record BrokerStatus(String bootstrap, Supplier<List<String>> problems, Supplier<List<StoreStatus>> expressStores, Supplier<List<ConnectedClient>> clients,
+   Supplier<CompletableFuture<DescribeQuorumResponseData>> quorum, Supplier<Optional<String>> failoverWarning) {
+    /** What to do about a WAL that cannot fail over. */
+    public static final String FAILOVER_ADVICE =
+            "For automatic failover, use the S3 WAL (wal.lanes=s3, wal.lane=s3) or set wal.takeover.path; see docs/get-started/choosing-a-wal.md";
+}

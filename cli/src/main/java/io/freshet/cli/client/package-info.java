@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** The Kafka client properties file that commands take with {@code --command-config}. */
-@NullMarked
-package io.freshet.cli.client;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** How commands ask a broker's HTTP listener, and log in there. */
-@NullMarked
-package io.freshet.cli.http;
-
-import org.jspecify.annotations.NullMarked;

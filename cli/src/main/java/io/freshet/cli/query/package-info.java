@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** {@code freshet query}: SQL over tables, without anything that must be installed. */
-@NullMarked
-package io.freshet.cli.query;
-
-import org.jspecify.annotations.NullMarked;

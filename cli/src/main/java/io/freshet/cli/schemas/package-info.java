@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** {@code freshet schemas}: commands for the built-in schema registry. */
-@NullMarked
-package io.freshet.cli.schemas;
-
-import org.jspecify.annotations.NullMarked;

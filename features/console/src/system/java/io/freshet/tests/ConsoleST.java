@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests;
+
+import static io.freshet.tests.ForeignClients.assumeInstalled;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import io.freshet.command.local.Fleet;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console of a cluster of three processes: the same answers from any broker, and every screen in a real browser. */
+@Slow.Tools
+class ConsoleST {
+    private static final int ORDERS = 600;
+    private static final String[] ODD = {
+        "<img src=x onerror=alert(1)>", "=HYPERLINK(\"http://x\",\"y\")", "\u0001control", "{\"a\": [\"<b>\"]}"
+    };
+
+    private static final Map<String, String> TABLE =
+            Map.of("table.enable", "true", "table.value.format", "string", "table.lag.ms", "500");
+    private static final String SCHEMA =
+            "{\"schema\": \"{\\\"type\\\": \\\"record\\\", \\\"name\\\": \\\"Price\\\", \\\"fields\\\":"
+                    + " [{\\\"name\\\": \\\"item\\\", \\\"type\\\": \\\"string\\\"}, {\\\"name\\\": \\\"cents\\\","
+                    + " \\\"type\\\": \\\"int\\\"}]}\"}";
+
+    /** A folder for a picture of each screen, if somebody wants to look at them. */
+    private static final String PICTURES = System.getProperty("freshet.pictures", "");
+
+    @TempDir
+    static Path folder;
+
+    private static HttpServer registry;
+    private static FreshetProcess server;
+    private static Fleet fleet;
+    private static KafkaConsumer<String, String> reader;
+
+    @BeforeAll
+    static void start() throws Exception {
+        registry = registry();
+        server = FreshetProcess.start(
+                folder.resolve("data"), "--brokers", "3", "--override", "table.writer.process=false");
+        fleet = Fleet.read(folder.resolve("data"));
+        Map<String, Object> client = Map.of("bootstrap.servers", fleet.bootstrap());
+        try (Admin admin = Admin.create(client)) {
+            admin.createTopics(List.of(
+                            new NewTopic("orders", 6, (short) 1),
+                            new NewTopic("audit-log", 1, (short) 1),
+                            new NewTopic("empty", 2, (short) 1),
+                            new NewTopic("prices", 1, (short) 1)
+                                    .configs(Map.of(
+                                            "table.schema.registry",
+                                            "http://127.0.0.1:"
+                                                    + registry.getAddress().getPort())),
+                            new NewTopic("notes", 1, (short) 1).configs(TABLE),
+                            new NewTopic("pictures", 1, (short) 1)
+                                    .configs(Map.of(
+                                            "table.enable",
+                                            "true",
+                                            "table.value.format",
+                                            "string",
+                                            "table.errors",
+                                            "halt"))))
+                    .all()
+                    .get(60, TimeUnit.SECONDS);
+        }
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < ORDERS; i++) {
+                producer.send(new ProducerRecord<>("orders", "customer-" + i, "order " + i + " " + "x".repeat(300)));
+            }
+            for (String odd : ODD) {
+                producer.send(new ProducerRecord<>("audit-log", odd, odd));
+            }
+        }
+        try (KafkaProducer<byte[], byte[]> producer =
+                new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
+            producer.send(new ProducerRecord<>("prices", new byte[] {0, 0, 0, 0, 7, 6, 't', 'e', 'a', 8}));
+            producer.send(new ProducerRecord<>("notes", "<i>note".getBytes(StandardCharsets.UTF_8)));
+            producer.send(new ProducerRecord<>("pictures", new byte[] {(byte) 0xff, (byte) 0xd8}));
+        }
+        reader = new KafkaConsumer<>(
+                Map.of(
+                        "bootstrap.servers", fleet.bootstrap(),
+                        "group.id", "billing",
+                        "auto.offset.reset", "earliest",
+                        "max.poll.records", "10",
+                        "enable.auto.commit", "false"),
+                new StringDeserializer(),
+                new StringDeserializer());
+        reader.subscribe(List.of("orders"));
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> !reader.poll(Duration.ofMillis(200)).isEmpty());
+        reader.assignment().forEach(reader::position); // a partition without a position is not committed
+        reader.commitSync();
+    }
+
+    /** A schema registry that has one schema, of Avro. */
+    private static HttpServer registry() throws IOException {
+        HttpServer made = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        made.createContext("/schemas/ids/7", exchange -> {
+            byte[] answer = SCHEMA.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, answer.length);
+            exchange.getResponseBody().write(answer);
+            exchange.close();
+        });
+        made.start();
+        return made;
+    }
+
+    @AfterAll
+    static void stop() {
+        if (registry != null) {
+            registry.stop(0);
+        }
+        if (reader != null) {
+            reader.close();
+        }
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    private static String http(int node) {
+        return "http://localhost:" + fleet.node(node).httpPort();
+    }
+
+    private static String get(int node, String path) throws Exception {
+        HttpResponse<String> answer = HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create(http(node) + "/api/" + path))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return answer.body();
+    }
+
+    @Test
+    void anyBrokerAnswersForAll() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            assertThat(get(node, "cluster")).contains("\"problems\":[]", "\"topics\":6", "\"nodeId\":" + node);
+            assertThat(get(node, "topics/orders")).contains("\"missing\":[]", "\"group\":\"billing\"");
+            assertThat(get(node, "groups/billing")).contains("\"records\":" + (ORDERS - 10));
+            assertThat(get(node, "topics/orders/records?key=customer-599&start=oldest&limit=500"))
+                    .contains("\"offset\"", "order 599 ", "\"isDone\":true", "\"lookedAt\":" + ORDERS)
+                    .doesNotContain("order 598 ");
+            assertThat(get(node, "what-if?lost=" + node)).contains("\"waiting\":0", "\"keepsQuorum\":true");
+            assertThat(get(node, "clients")).contains("apache-kafka-java");
+        }
+    }
+
+    @Test
+    void tablesSayHowTheyAreFromAnyBroker() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            int asked = node;
+            await().atMost(Duration.ofSeconds(90))
+                    .untilAsserted(() -> assertThat(get(asked, "tables?with=lag"))
+                            .contains("\"rows\":1,", "\"waiting\":0,\"behindMs\":0", "\"status\":\"paused\""));
+            assertThat(get(node, "tables/notes")).contains("\"snapshots\":[{", "\"deadLetterCount\":0");
+        }
+    }
+
+    private static String inBrowser(String script, String... arguments) throws Exception {
+        assumeInstalled("Chromium (Debian package chromium)", "chromium", "--version");
+        Path project = Path.of("console").toAbsolutePath();
+        assumeTrue(
+                Files.isDirectory(project.resolve("node_modules")),
+                "Playwright is not installed: run npm ci in tests/console");
+        List<String> command =
+                new ArrayList<>(List.of("node", project.resolve(script).toString()));
+        command.addAll(List.of(arguments));
+        return ForeignClients.run(command.toArray(String[]::new));
+    }
+
+    @Test
+    void everyScreenOpensInABrowser() throws Exception {
+        String note = ", {\\\"name\\\": \\\"note\\\", \\\"type\\\": \\\"string\\\", \\\"default\\\": \\\"" + ODD[0]
+                + "\\\"}]";
+        HttpVisitor producer =
+                HttpVisitor.as("", "", "localhost:" + fleet.node(2).httpPort());
+        for (String schema : List.of(SCHEMA, SCHEMA.replace("]", note))) {
+            assertThat(producer.send("POST", "/registry/subjects/prices-value/versions", schema)
+                            .body())
+                    .contains("\"id\"");
+        }
+        assertThat(inBrowser("check.mjs", http(1), PICTURES)).contains("console passed");
+    }
+
+    @Test
+    void usersLogInAndWriteWhereTheyMay() throws Exception {
+        try (SmallServer secured = PasswordServer.start(folder.resolve("secured"))) {
+            Map<String, Object> client = Map.of("bootstrap.servers", PasswordServer.plainAddress(secured));
+            try (Admin admin = Admin.create(client)) {
+                admin.createTopics(List.of(new NewTopic("letters", 1, (short) 1)))
+                        .all()
+                        .get(60, TimeUnit.SECONDS);
+                admin.createAcls(Stream.of(AclOperation.READ, AclOperation.WRITE)
+                                .map(operation -> new AclBinding(
+                                        new ResourcePattern(ResourceType.TOPIC, "letters", PatternType.LITERAL),
+                                        new AccessControlEntry("User:alice", "*", operation, AclPermissionType.ALLOW)))
+                                .toList())
+                        .all()
+                        .get(60, TimeUnit.SECONDS);
+            }
+            try (KafkaProducer<String, String> producer =
+                    new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+                producer.send(new ProducerRecord<>("letters", "first"));
+            }
+            String screens = "Topics,Messages,Groups,Schemas,Tables";
+            assertThat(inBrowser(
+                            "login.mjs",
+                            "http://" + secured.http(),
+                            "alice",
+                            "alices secret",
+                            "letters",
+                            screens,
+                            PICTURES))
+                    .contains("login passed");
+        }
+    }
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.cost;
+
+import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.KafkaSettings;
+import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.config.WalSettings;
+import io.freshet.broker.feature.Feature;
+import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.http.HttpCall;
+import io.freshet.broker.http.HttpRoutes;
+import io.freshet.broker.http.Permission;
+import io.freshet.broker.peers.Peers;
+import io.freshet.broker.peers.Question;
+import io.freshet.common.runtime.Threads;
+import io.freshet.http.WebReply;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+
+/** Measures this broker's use of the object store, reports it to other brokers, and serves the {@link CostReport} of the cluster. */
+public final class CostFeature implements Feature {
+    public static final String PATH = "/api/cost";
+
+    /** The subject of the request between brokers; the response is a {@link BrokerUse}. */
+    private static final String QUESTION = "use";
+
+    private static final int MAX_QUEUED_QUESTIONS = 16;
+
+    private final Peers peers;
+    private final CostPrices prices;
+    private final ExpressEstimate express;
+    private final UseMeter meter;
+    private final ExecutorService thread = Threads.pool("freshet-cost", 1, MAX_QUEUED_QUESTIONS);
+
+    private CostFeature(FeatureContext context) {
+        this.peers = context.cluster().peers();
+        KafkaSettings kafka = context.config().kafka();
+        WalSettings wal = context.config().wal();
+        LaneMeter expressLane = LaneMeter.express(
+                wal.pacing(kafka, WalKeys.EXPRESS).batching(), wal.uris().express());
+        this.prices = CostPrices.of(kafka);
+        this.express = ExpressEstimate.of(
+                prices, expressLane.batching(), kafka.getLong(FreshetKeys.STORAGE_UPLOAD_INTERVAL_MS));
+        this.meter = new UseMeter(
+                new UseMeter.Sources(
+                        context.config().nodeId(),
+                        context.services().meters(),
+                        context.topics().traffic(),
+                        context.topics().partitions()::open,
+                        context.topics().configs(),
+                        LaneMeter.s3(wal.pacing(kafka, WalKeys.S3).batching(), wal.urisOf(WalKeys.S3), expressLane),
+                        expressLane,
+                        context.services().clock()),
+                context.services().scheduler());
+    }
+
+    public static Feature start(FeatureContext context) {
+        CostFeature cost = new CostFeature(context);
+        context.endpoints()
+                .questions()
+                .add(QUESTION, question -> CompletableFuture.supplyAsync(cost.meter::read, cost.thread));
+        context.endpoints().http().get(PATH, Permission.DESCRIBE_CLUSTER, cost::report);
+        return cost;
+    }
+
+    /** Covers the brokers that respond in time, and lists the others. */
+    private CompletableFuture<WebReply> report(HttpCall call) {
+        return peers.askAll(Question.about(QUESTION), BrokerUse.class).thenApply(answers -> {
+            CostReport report = Costs.of(
+                    answers.byBroker().values(),
+                    prices,
+                    List.copyOf(answers.silent().keySet()),
+                    express);
+            return HttpRoutes.json(200, report.showing(call.viewer()::seesTopic));
+        });
+    }
+
+    @Override
+    public void close() {
+        Threads.stop(thread, Duration.ofSeconds(5));
+        meter.close();
+    }
+}

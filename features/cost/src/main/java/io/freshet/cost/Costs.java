@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.cost;
+
+import io.freshet.broker.config.WalKeys;
+import io.freshet.cost.BrokerUse.TopicUse;
+import io.freshet.cost.CostReport.Saving;
+import io.freshet.cost.CostReport.TopicCost;
+import io.freshet.cost.CostReport.WalStoreCost;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns what brokers measured into money. Storage and traffic between zones belong to a topic exactly. Requests carry many topics at once,
+ * so each has the share of its bytes; slots that an s3 WAL lane wrote because of their age and not because they were full are
+ * the floor, which would make small topics look dear.
+ */
+public final class Costs {
+    static final double MONTH_MS = 730 * 3_600_000.0;
+    static final double GB = 1L << 30;
+    private static final double HALF = 0.5;
+    private static final double OLDER_SLOTS = 1.5;
+    /** Less is not worth a line. */
+    private static final double LEAST_SAVING = 0.01;
+
+    private final CostPrices prices;
+    private final Map<String, Sum> topics = new TreeMap<>();
+    private final ZoneCosts zones;
+    private long writes;
+    private long reads;
+    private long free;
+    private double upkeep;
+    private final Map<String, Floor> floors = new TreeMap<>();
+    private final Map<String, WalStoreCost> walStores = new TreeMap<>();
+
+    private Costs(CostPrices prices) {
+        this.prices = prices;
+        this.zones = new ZoneCosts(prices);
+    }
+
+    /** One topic over all brokers, a month. */
+    private static final class Sum {
+        private double keptGb;
+        private double oldGb;
+        private double requests;
+        private double oldReads;
+        private double otherZonesGb;
+        private double unknownZonesGb;
+        private double savedByZstdGb;
+        private long retentionMs = -1;
+    }
+
+    /** The monthly cost of the slots that one lane writes because of their age. */
+    private record Floor(double perMonth, int slotAgeMs) {
+        Floor plus(Floor other) {
+            return new Floor(perMonth + other.perMonth, Math.max(slotAgeMs, other.slotAgeMs));
+        }
+    }
+
+    /** @param silentBrokers those whose use is not known */
+    public static CostReport of(
+            Collection<BrokerUse> brokers,
+            CostPrices prices,
+            List<Integer> silentBrokers,
+            @Nullable ExpressEstimate express) {
+        Costs costs = new Costs(prices);
+        brokers.forEach(costs::add);
+        long measuredMs =
+                brokers.stream().mapToLong(BrokerUse::measuredMs).min().orElse(0);
+        return costs.report(measuredMs / 1000, silentBrokers, express);
+    }
+
+    private void add(BrokerUse use) {
+        double perMonth = use.measuredMs() <= 0 ? 0 : MONTH_MS / use.measuredMs();
+        long bytesIn = use.topics().stream().mapToLong(TopicUse::bytesIn).sum();
+        long oldBytesOut =
+                use.topics().stream().mapToLong(TopicUse::oldBytesOut).sum();
+        long agedSlots = Math.max(0, use.slots() - use.fullSlots());
+        ZoneUse zoneUse = use.zones();
+        long topicWrites = Math.max(0, use.writes() - agedSlots - (zoneUse == null ? 0 : zoneUse.writes()));
+        long topicReads = Math.max(0, use.reads() - (zoneUse == null ? 0 : zoneUse.reads()));
+        if (zoneUse != null) {
+            zones.add(zoneUse, perMonth);
+        }
+        double writing = perMonth
+                * (topicWrites * prices.thousandWrites() / 1000 + use.writtenBytes() / GB * prices.writtenGb());
+        double reading =
+                perMonth * (topicReads * prices.thousandReads() / 1000 + use.readBytes() / GB * prices.readGb());
+        writes += use.writes();
+        reads += use.reads();
+        free += use.free();
+        addFloor(WalKeys.S3, perMonth * prices.regional().writes((double) agedSlots), use.slotAgeMs());
+        upkeep += (bytesIn == 0 ? writing : 0) + (oldBytesOut == 0 ? reading : 0);
+        for (TopicUse topic : use.topics()) {
+            Sum sum = topics.computeIfAbsent(topic.topic(), name -> new Sum());
+            sum.keptGb += topic.keptBytes() / GB;
+            sum.oldGb += topic.oldBytes() / GB;
+            sum.savedByZstdGb += topic.keptBytes() / GB * (1 - topic.compressedShare());
+            sum.requests += bytesIn == 0 ? 0 : writing * topic.bytesIn() / bytesIn;
+            sum.oldReads += oldBytesOut == 0 ? 0 : reading * topic.oldBytesOut() / oldBytesOut;
+            sum.otherZonesGb += perMonth * (topic.otherZoneBytesOut() + topic.otherZoneBytesIn()) / GB;
+            sum.unknownZonesGb += perMonth * topic.unknownZoneBytes() / GB;
+            sum.retentionMs = Math.max(sum.retentionMs, topic.retentionMs());
+        }
+        if (use.wals() != null) {
+            use.wals().forEach(wal -> addWal(use, wal, perMonth));
+        }
+    }
+
+    private void addFloor(String lane, double perMonth, int slotAgeMs) {
+        if (perMonth > 0) {
+            floors.merge(lane, new Floor(perMonth, slotAgeMs), Floor::plus);
+        }
+    }
+
+    /** Writes beyond the floor belong to the lane's topics. Nearly all reads are those of the zone reader, if it is active. */
+    private void addWal(BrokerUse use, WalUse wal, double perMonth) {
+        StorePrices store = wal.isSingleZone() ? prices.express() : prices.regional();
+        StoreRequests requests = wal.requests();
+        long agedWrites = Math.min(wal.agedWrites(), requests.writes());
+        double ofAge = perMonth * store.writes((double) agedWrites);
+        double writing = perMonth
+                * (store.writes((double) (requests.writes() - agedWrites))
+                        + requests.writtenBytes() / GB * store.averageWrittenGb());
+        double reading =
+                perMonth * (store.reads((double) requests.reads()) + requests.readBytes() / GB * store.readGb());
+        walStores.merge(
+                wal.lane(), new WalStoreCost(wal.lane(), requests, ofAge + writing + reading), WalStoreCost::plus);
+        addFloor(wal.lane(), ofAge, wal.slotAgeMs());
+        Set<String> names = Set.copyOf(wal.topics());
+        List<TopicUse> writers = use.topics().stream()
+                .filter(topic -> topic.bytesIn() > 0 && names.contains(topic.topic()))
+                .toList();
+        long bytesIn = writers.stream().mapToLong(TopicUse::bytesIn).sum();
+        for (TopicUse topic : writers) {
+            topics.computeIfAbsent(topic.topic(), name -> new Sum()).requests += writing * topic.bytesIn() / bytesIn;
+        }
+        upkeep += writers.isEmpty() ? writing : 0;
+        if (use.zones() != null && use.zones().proxiedOut() > 0) {
+            zones.addWalReads(reading);
+        } else {
+            upkeep += reading;
+        }
+    }
+
+    private CostReport report(long measuredSeconds, List<Integer> silentBrokers, @Nullable ExpressEstimate express) {
+        double floor = floors.values().stream().mapToDouble(Floor::perMonth).sum();
+        List<TopicCost> all = new ArrayList<>();
+        topics.forEach((name, sum) -> all.add(cost(name, sum)));
+        all.sort(Comparator.comparingDouble(TopicCost::total).reversed().thenComparing(TopicCost::topic));
+        ZoneReport zoneReport =
+                zones.report(all.stream().mapToDouble(TopicCost::betweenZones).sum());
+        double total = floor
+                + upkeep
+                + all.stream().mapToDouble(TopicCost::total).sum()
+                + (zoneReport == null ? 0 : zoneReport.unattributed());
+        return new CostReport(
+                prices.currency(),
+                prices.asOf(),
+                measuredSeconds,
+                writes,
+                reads,
+                free,
+                total,
+                floor,
+                upkeep,
+                all,
+                clusterSavings(zoneReport),
+                List.copyOf(silentBrokers),
+                zoneReport,
+                List.copyOf(walStores.values()),
+                express);
+    }
+
+    private TopicCost cost(String name, Sum sum) {
+        double storage = sum.keptGb * prices.storageGbMonth();
+        double betweenZones = sum.otherZonesGb * prices.betweenZonesGb();
+        List<Saving> savings = new ArrayList<>();
+        if (sum.retentionMs > 0) {
+            add(
+                    savings,
+                    sum.oldGb * prices.storageGbMonth(),
+                    "retention.ms=" + (long) (sum.retentionMs * HALF),
+                    "Records are retained half as long");
+        }
+        add(
+                savings,
+                sum.savedByZstdGb * prices.storageGbMonth(),
+                "compression.type=zstd",
+                "Producers that compress with zstd also send fewer bytes; brokers use CPU to "
+                        + "compress for the other producers");
+        savings.sort(Comparator.comparingDouble(Saving::perMonth).reversed());
+        return new TopicCost(
+                name,
+                storage + sum.requests + sum.oldReads + betweenZones,
+                storage,
+                sum.requests,
+                sum.oldReads,
+                betweenZones,
+                sum.unknownZonesGb * prices.betweenZonesGb(),
+                List.copyOf(savings));
+    }
+
+    private List<Saving> clusterSavings(@Nullable ZoneReport zoneReport) {
+        List<Saving> savings = new ArrayList<>();
+        floors.forEach((lane, floor) -> {
+            int laterMs = (int) Math.ceil(floor.slotAgeMs * OLDER_SLOTS);
+            add(
+                    savings,
+                    floor.perMonth * (1 - 1 / OLDER_SLOTS),
+                    String.format(
+                            Locale.ROOT,
+                            "wal.%1$s.batch.age.max.ms=%2$d and wal.%1$s.puts.per.second=%3$.1f",
+                            lane,
+                            laterMs,
+                            1000.0 / laterMs),
+                    "Produce latency on the " + (lane.equals(WalKeys.S3) ? "S3" : lane) + " WAL increases by up to "
+                            + (laterMs - floor.slotAgeMs) + " ms");
+        });
+        if (zoneReport != null && !zoneReport.isRouting()) {
+            add(
+                    savings,
+                    zoneReport.crossed().perMonth(),
+                    "zone.routing=on",
+                    "Object store requests use up part of this amount, and clients of leaders in other zones get higher latency");
+        }
+        savings.sort(Comparator.comparingDouble(Saving::perMonth).reversed());
+        return savings;
+    }
+
+    private static void add(List<Saving> savings, double perMonth, String change, String effect) {
+        if (perMonth >= LEAST_SAVING) {
+            savings.add(new Saving(perMonth, change, effect));
+        }
+    }
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.cost.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.freshet.command.http.HttpLogin;
+import io.freshet.command.http.NodePage;
+import io.freshet.command.local.Fleet;
+import io.freshet.command.output.Printing;
+import io.freshet.cost.CostReport;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code freshet cost}: what each topic costs a month, and what a change would save. */
+@Command(
+        name = "cost",
+        description = "Estimates the monthly cost of each topic from the cost.price.* settings, and suggests savings.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+public final class CostCommand implements Callable<Integer> {
+    @Mixin
+    Printing print;
+
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            description = "The HTTP listener of any broker (default: localhost:8080).")
+    @Nullable
+    String http;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Connect to the local cluster started by freshet up --brokers N --data DIR.")
+    @Nullable
+    Path data;
+
+    @Mixin
+    HttpLogin login;
+
+    @Option(
+            names = "--top",
+            paramLabel = "N",
+            defaultValue = "20",
+            description =
+                    "The number of topics, and of clients without a zone, to list, most expensive first (default: 20).")
+    int top;
+
+    @SuppressWarnings("NullAway.Init")
+    CostCommand() {}
+
+    @Override
+    public Integer call() {
+        NodePage page = NodePage.get("/api/cost", Fleet.httpAddresses(http, data), login);
+        CostText.lines(page.as(CostReport.class), Math.max(0, top)).forEach(print::text);
+        print.json(page.as(JsonNode.class));
+        return 0;
+    }
+}

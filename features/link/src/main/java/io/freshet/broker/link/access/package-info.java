@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Evaluates ACLs and listeners: who may use this cluster, and through it a link's source. */
-@NullMarked
-package io.freshet.broker.link.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Copies the batches of linked partitions from the source, unchanged and at the same offsets. */
-@NullMarked
-package io.freshet.broker.link.copy;
-
-import org.jspecify.annotations.NullMarked;

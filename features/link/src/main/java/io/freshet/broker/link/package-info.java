@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Cluster linking: copies topics from another Kafka cluster with the same offsets, and switches them over and back. */
-@NullMarked
-package io.freshet.broker.link;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Copies a schema registry into Freshet's through the REST API, for {@code freshet schemas import} and for links. It blocks. */
-@NullMarked
-package io.freshet.broker.link.registry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Follows the schema registry of a link's source. */
-@NullMarked
-package io.freshet.broker.link.schemas;
-
-import org.jspecify.annotations.NullMarked;

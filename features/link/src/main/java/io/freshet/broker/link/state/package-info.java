@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Links and linked topics, as the metadata quorum stores them. */
-@NullMarked
-package io.freshet.broker.link.state;
-
-import org.jspecify.annotations.NullMarked;

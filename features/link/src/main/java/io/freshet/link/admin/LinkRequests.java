@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.link.admin;
+
+import io.freshet.broker.peers.Question;
+import io.freshet.link.cutover.Gate;
+import io.freshet.link.source.SourceSettings;
+import io.freshet.link.state.Link;
+import io.freshet.schemas.api.RegistryAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What {@code freshet link} sends to a broker, as JSON. Patterns are RE2 expressions; where they filter, an empty list selects everything. */
+public final class LinkRequests {
+    private static final String ARGUMENTS = "arguments";
+
+    private LinkRequests() {}
+
+    /** For {@code create} and {@code update}. Null keeps the current value, or the default. */
+    public record Connect(
+            String link,
+            @Nullable String bootstrap,
+            @Nullable SourceSettings settings,
+            @Nullable Long maxBytesPerSecond,
+            @Nullable Registry registry,
+            boolean allowsOpenAccess) {
+        public Connect(
+                String link,
+                @Nullable String bootstrap,
+                @Nullable SourceSettings settings,
+                @Nullable Long maxBytesPerSecond) {
+            this(link, bootstrap, settings, maxBytesPerSecond, null, false);
+        }
+    }
+
+    /** @param address of the source's schema registry, with its credentials; empty to follow none */
+    public record Registry(String address) {
+        public Registry {
+            address = Objects.requireNonNullElse(address, "");
+        }
+
+        /** Without the credentials, for the audit log of a valid request. */
+        @Override
+        public String toString() {
+            return address.isBlank() ? "none" : RegistryAddress.parse(address).toString();
+        }
+    }
+
+    public record Add(String link, Link.Selection selection) {}
+
+    /**
+     * For {@code remove} and {@code exclude}.
+     *
+     * @param selection what to take out of the link's selection; its {@code excludedTopics} are added to the link's
+     */
+    public record Remove(String link, Link.Selection selection, boolean deletesTopics, Set<Gate> accepted) {
+        public Remove {
+            // Release 0.3.0 does not send it.
+            accepted = Objects.requireNonNullElse(accepted, Set.of());
+        }
+    }
+
+    public record Delete(String link, boolean deletesTopics, Set<Gate> accepted) {
+        public Delete {
+            // Release 0.3.0 does not send it.
+            accepted = Objects.requireNonNullElse(accepted, Set.of());
+        }
+    }
+
+    /** @param link null for all links */
+    public record Status(@Nullable String link, List<String> topics) {}
+
+    /** For {@code check}, {@code switch}, {@code return} and {@code finish}. */
+    public record Move(String link, List<String> topics, long quietMs, Set<Gate> accepted, boolean sourceIsLost) {}
+
+    /** The result of a change. */
+    public record Changed(String link, String sourceClusterId, String message, List<String> topics) {}
+
+    public static Question encode(String command, Object arguments) {
+        return new Question(
+                subject(command), Map.of(ARGUMENTS, new String(Question.encode(arguments), StandardCharsets.UTF_8)));
+    }
+
+    static String subject(String command) {
+        return "link " + command;
+    }
+
+    static <T> T decode(Question question, Class<T> type) {
+        return Question.decode(
+                StandardCharsets.UTF_8.encode(question.parameters().getOrDefault(ARGUMENTS, "")), type);
+    }
+}

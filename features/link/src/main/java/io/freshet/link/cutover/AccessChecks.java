@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.link.cutover;
+
+import io.freshet.broker.config.AuthorizerSettings;
+import io.freshet.link.access.AclCommands;
+import io.freshet.link.access.Acls;
+import io.freshet.link.access.Listeners;
+import io.freshet.link.context.LinkContext;
+import io.freshet.link.follow.AclComparison;
+import io.freshet.link.follow.FollowStatus.Subject;
+import io.freshet.link.follow.FollowStatuses;
+import io.freshet.link.source.SourceSettings;
+import io.freshet.link.state.Link;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.utils.internals.SecurityUtils;
+
+/** The findings of the gate {@code access}: who may use the source, but would be locked out of this cluster. It blocks. */
+record AccessChecks(LinkContext context, Link link, SourceReader source) {
+    private static final String USER = "User:";
+
+    List<String> findings(List<String> topics) {
+        // First, so that the comparison includes the ACLs of this round.
+        List<String> found = new ArrayList<>(followerProblems());
+        await(
+                "reading this cluster's ACLs",
+                context.broker().metadata().controller().barrier());
+        Optional<AuthorizerSettings> authorizer = context.broker().config().authorizer();
+        if (context.sources().settings(link).usesIam()) {
+            found.add(
+                    "The source authorizes clients with IAM policies, which cannot be compared. Give those clients credentials"
+                            + " and ACLs here, then add --accept access.");
+        }
+
+        // The link's own user does not move.
+        String own = USER + context.sources().settings(link).values().getOrDefault(SourceSettings.USERNAME, "");
+        AclComparison comparison = new AclComparison(
+                topics,
+                link.selection().groups(),
+                groups(),
+                source.acls(),
+                Acls.in(context.broker().metadata().image()),
+                AclComparison.copiedBy(link, context.store().current()));
+        Listeners listeners = new Listeners(context.broker().config());
+        boolean staysAnonymous =
+                !context.sources().authenticates(link) && !listeners.anonymous().isEmpty();
+        authorizer.ifPresent(settings -> found.addAll(permissions(comparison, settings, staysAnonymous, own)));
+        if (comparison.principals().isEmpty() && listeners.anonymous().isEmpty()) {
+            found.add("This cluster requires authentication, and the source has no ACLs that list its users."
+                    + " Make sure that all clients have credentials here, then add --accept access.");
+        }
+        comparison.principals().stream()
+                .filter(principal -> !principal.equals(own) && !canAuthenticate(principal, listeners))
+                .forEach(
+                        principal -> found.add(
+                                principal + " has permissions from the source, but no SCRAM or PLAIN credentials here."
+                                        + " Create them or run freshet link users. Add --accept access if it authenticates in another way or does not move."));
+        return found;
+    }
+
+    private List<String> followerProblems() {
+        if (!link.selection().acls() && !link.selection().quotas()) {
+            return List.of();
+        }
+        return await("copying ACLs and quotas", new FollowStatuses(context).refresh(link.name())).problems().stream()
+                .filter(problem -> problem.subject() == Subject.ACL || problem.subject() == Subject.QUOTA)
+                .map(problem -> Sentences.of(problem.message())
+                        + (problem.subject() == Subject.ACL
+                                ? " Copying needs an authorizer in both clusters, and Describe on the source cluster."
+                                        + " To manage ACLs yourself, run freshet link remove " + link + " --acls."
+                                : " Copying needs DescribeConfigs on the source cluster."
+                                        + " To manage quotas yourself, run freshet link remove " + link + " --quotas."))
+                .toList();
+    }
+
+    private List<String> groups() {
+        return link.selection().groups().isEmpty()
+                ? List.of()
+                : source
+                        .get(
+                                "listing the source's groups",
+                                context.sources().admin(link).listGroups().all())
+                        .stream()
+                        .map(GroupListing::groupId)
+                        .toList();
+    }
+
+    private List<String> permissions(
+            AclComparison comparison, AuthorizerSettings authorizer, boolean staysAnonymous, String own) {
+        List<String> found = new ArrayList<>();
+        List<AclBinding> missing = comparison.missing(authorizer).stream()
+                .filter(acl -> !acl.entry().principal().equals(own))
+                .toList();
+        if (!missing.isEmpty() && !link.selection().acls()) {
+            found.add("The link does not copy ACLs. To copy those of topics and groups, run freshet link add " + link
+                    + " --acls.");
+        }
+        AclCommands.of("--add", missing)
+                .forEach(command -> found.add("A permission of the source is missing here. Run: " + command));
+        AclCommands.of("--remove", comparison.blocking(authorizer))
+                .forEach(command -> found.add("A DENY here rejects what the source allows. Run: " + command));
+        AclCommands.of("--remove", comparison.possibleFences())
+                .forEach(command ->
+                        found.add("A copied DENY rejects clients here. If that is intended, add --accept access."
+                                + " If it is meant to fence only the source, run: " + command));
+        String anyone = staysAnonymous ? Acls.ANONYMOUS : Acls.EVERYONE;
+        List<ResourcePattern> unusable = comparison.unusable(
+                authorizer, anyone, context.sources().settings(link).likelyPrincipal());
+        if (!unusable.isEmpty()) {
+            found.add(
+                    "No ACL allows a producer or group member to use " + names(unusable)
+                            + ", so the source may have been fenced before its ACLs were copied."
+                            + " Grant Write on topics and Read on groups here with kafka-acls.sh, or add --accept access if no client needs that.");
+        }
+        List<ResourcePattern> unknown = comparison.unknown(authorizer, anyone);
+        if (!unknown.isEmpty()) {
+            found.add(
+                    "No ACL of the source shows who uses " + names(unknown)
+                            + ", and this cluster restricts access. Grant their clients access with kafka-acls.sh, then add --accept access.");
+        }
+        return found;
+    }
+
+    private static String names(List<ResourcePattern> resources) {
+        return Sentences.list(resources.stream()
+                .map(resource -> SecurityUtils.resourceTypeName(resource.resourceType()) + ":" + resource.name())
+                .toList());
+    }
+
+    /** Certificates and tokens are issued elsewhere, so their users cannot be verified. */
+    private boolean canAuthenticate(String principal, Listeners listeners) {
+        if (principal.equals(Acls.ANONYMOUS)) {
+            return !listeners.anonymous().isEmpty();
+        }
+        String user = principal.startsWith(USER) ? principal.substring(USER.length()) : "";
+        return principal.equals(Acls.EVERYONE)
+                || listeners.hasPlainUser(user)
+                || context.broker().metadata().image().scram().mechanisms().values().stream()
+                        .anyMatch(users -> users.containsKey(user));
+    }
+
+    private <T> T await(String what, CompletableFuture<T> future) {
+        return new Deadline(context.broker().services().clock(), 2 * ClusterReader.TIMEOUT_MS).await(what, future);
+    }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.link.cutover;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Clock;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/** Reads what the gates compare from either cluster. It blocks. */
+class ClusterReader {
+    static final long TIMEOUT_MS = 10_000;
+
+    private final Admin admin;
+    private final String name;
+    private final Clock clock;
+
+    /** @param name of the cluster in messages */
+    ClusterReader(Admin admin, String name, Clock clock) {
+        this.admin = admin;
+        this.name = name;
+        this.clock = clock;
+    }
+
+    Set<String> topicNames() {
+        return get("listing the topics of " + name, admin.listTopics().names());
+    }
+
+    Map<String, Config> configs(List<String> topics) {
+        var resources = topics.stream()
+                .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                .toList();
+        Map<String, Config> configs = new TreeMap<>();
+        get(
+                        "reading the topic configurations of " + name,
+                        admin.describeConfigs(resources).all())
+                .forEach((topic, config) -> configs.put(topic.name(), config));
+        return configs;
+    }
+
+    Map<TopicPartition, Long> offsets(Set<TopicPartition> partitions, OffsetSpec spec, IsolationLevel isolation) {
+        Map<TopicPartition, OffsetSpec> specs =
+                partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> spec));
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        get(
+                        "reading the offsets of " + name,
+                        admin.listOffsets(specs, new ListOffsetsOptions(isolation))
+                                .all())
+                .forEach((partition, found) -> {
+                    if (found.offset() < 0) {
+                        throw new FreshetException(
+                                ErrorKind.UNAVAILABLE, "There is no offset for " + partition + " in " + name);
+                    }
+                    offsets.put(partition, found.offset());
+                });
+        return offsets;
+    }
+
+    /** The IDs of the ongoing transactions that include one of the topics. Empty before Kafka 3.0, which cannot list them. */
+    List<String> transactionsIn(List<String> names) {
+        String what = "listing the transactions of " + name;
+        var ongoing = new ListTransactionsOptions().filterStates(List.of(TransactionState.ONGOING));
+        List<String> ids =
+                getUnless(
+                                UnsupportedVersionException.class,
+                                what,
+                                admin.listTransactions(ongoing).all())
+                        .stream()
+                        .map(TransactionListing::transactionalId)
+                        .toList();
+        Set<String> topics = Set.copyOf(names);
+        return get(what, admin.describeTransactions(ids).all()).entrySet().stream()
+                .filter(entry -> entry.getValue().topicPartitions().stream()
+                        .anyMatch(partition -> topics.contains(partition.topic())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    <T> Collection<T> getUnless(
+            Class<? extends Exception> absent, String what, KafkaFuture<? extends Collection<T>> future) {
+        try {
+            return get(what, future);
+        } catch (FreshetException e) {
+            if (absent.isInstance(e.getCause())) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    <T> T get(String what, KafkaFuture<T> future) {
+        return new Deadline(clock, TIMEOUT_MS)
+                .await(what, future.toCompletionStage().toCompletableFuture());
+    }
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.link.cutover;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The arguments of a command.
+ *
+ * @param topics names of topics of the link; empty for all of them
+ * @param quietMs for how long nobody may have written to the source directly
+ * @param accepted gates whose failure the user accepts
+ * @param sourceIsLost switches without contacting the source
+ */
+public record CutoverRequest(String link, List<String> topics, long quietMs, Set<Gate> accepted, boolean sourceIsLost) {
+    public static final long DEFAULT_QUIET_MS = 60_000;
+
+    public static CutoverRequest of(String link, List<String> topics) {
+        return new CutoverRequest(link, topics, DEFAULT_QUIET_MS, Set.of(), false);
+    }
+}

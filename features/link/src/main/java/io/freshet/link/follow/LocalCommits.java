@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.link.follow;
+
+import io.freshet.broker.api.OwnCall;
+import io.freshet.broker.feature.FeatureContext;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.image.TopicImage;
+
+/**
+ * Commits offsets to this broker's coordinator. The admin client commits one group at a time, which takes a WAL write each, so it only
+ * handles share groups and errors, such as a moved coordinator. Thread-safe.
+ */
+record LocalCommits(FeatureContext broker, Groups groups) {
+    CompletableFuture<Void> commit(Group group, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        return (group.isShare() ? CompletableFuture.completedFuture(false) : commitDirectly(group.name(), offsets))
+                .thenCompose(isDone ->
+                        isDone ? CompletableFuture.<Void>completedFuture(null) : groups.commit(group, offsets));
+    }
+
+    private CompletableFuture<Boolean> commitDirectly(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        Map<String, OffsetCommitRequestTopic> topics = new HashMap<>();
+        for (var entry : offsets.entrySet()) {
+            TopicImage topic =
+                    broker.metadata().image().topics().getTopic(entry.getKey().topic());
+            if (topic == null) {
+                return CompletableFuture.completedFuture(false);
+            }
+            topics.computeIfAbsent(
+                            topic.name(),
+                            name -> new OffsetCommitRequestTopic().setName(name).setTopicId(topic.id()))
+                    .partitions()
+                    .add(new OffsetCommitRequestPartition()
+                            .setPartitionIndex(entry.getKey().partition())
+                            .setCommittedOffset(entry.getValue().offset())
+                            .setCommittedMetadata(entry.getValue().metadata()));
+        }
+        var request = new OffsetCommitRequestData().setGroupId(group).setTopics(List.copyOf(topics.values()));
+        return broker.topics()
+                .groups()
+                .commitOffsets(new OwnCall(ApiKeys.OFFSET_COMMIT), request, BufferSupplier.NO_CACHING)
+                .handle((response, error) -> error == null
+                        && broker.topics().mayServe().getAsBoolean()
+                        && response.topics().stream()
+                                .flatMap(topic -> topic.partitions().stream())
+                                .allMatch(partition -> partition.errorCode() == Errors.NONE.code()));
+    }
+}

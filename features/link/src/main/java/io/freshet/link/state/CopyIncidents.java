@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.link.state;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What makes a topic's copy differ from the source. It is stored as JSON, so the names of its components are part of the format.
+ *
+ * @param topicId of the copy, so that a topic that is deleted and copied again starts without incidents
+ * @param divergence why copying has stopped for good, and what to do; empty if it has not
+ * @param skipped by partition
+ */
+public record CopyIncidents(String topicId, String divergence, Map<Integer, Skipped> skipped) {
+    /** Keeps the entry below its maximum size. */
+    private static final int MAX_PARTITIONS = 80;
+
+    /** The source deleted {@code count} of the offsets in {@code [startOffset, endOffset)} before they were copied. */
+    public record Skipped(long startOffset, long endOffset, long count) {
+        /** Offsets that are already included count once. */
+        Skipped plus(Skipped next) {
+            long more = next.endOffset - Math.max(endOffset, next.startOffset);
+            return more <= 0 ? this : new Skipped(startOffset, next.endOffset, count + more);
+        }
+
+        public String describe() {
+            return "The source deleted " + (count == endOffset - startOffset ? "" : count + " of the ") + "offsets "
+                    + startOffset + " to " + (endOffset - 1) + " before they were copied";
+        }
+    }
+
+    /** The first divergence is kept. */
+    public CopyIncidents withDivergence(String message) {
+        return divergence.isEmpty() ? new CopyIncidents(topicId, message, skipped) : this;
+    }
+
+    /** Unchanged if too many other partitions have skipped offsets. */
+    public CopyIncidents withSkipped(int partition, long startOffset, long endOffset) {
+        Map<Integer, Skipped> next = new TreeMap<>(skipped);
+        next.merge(partition, new Skipped(startOffset, endOffset, endOffset - startOffset), Skipped::plus);
+        return next.size() > MAX_PARTITIONS ? this : new CopyIncidents(topicId, divergence, next);
+    }
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.link;
+
+import static io.freshet.tests.link.LinkCommandLine.eventually;
+import static io.freshet.tests.link.OwnLink.nextOffset;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.freshet.link.admin.LinkRequests;
+import io.freshet.link.cutover.Gate;
+import io.freshet.tests.LongRun;
+import io.freshet.tests.Slow;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each step that would lose, skip or strand something says so, and needs an acceptance. */
+@LongRun
+@Slow.Link
+class GatesST {
+    private static SourceKafka source;
+    private static LinkedCluster cluster;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        source = SourceKafka.start(
+                folder.resolve("kafka"), Map.of("offset.metadata.max.bytes", "16384", "log.cleaner.backoff.ms", "200"));
+        cluster = new LinkedCluster(folder.resolve("freshet"), 1, Map.of("group.initial.rebalance.delay.ms", "0"));
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+        source.close();
+    }
+
+    @Test
+    void aSelectedTopicThatIsNotCopiedFailsTheCheckAndTheFinish() throws Exception {
+        OwnLink link = OwnLink.create("conflict", source, cluster);
+        link.add(link.topicWith(1));
+        String taken = link.topicWith(1).topic();
+        cluster.admin()
+                .createTopics(List.of(new NewTopic(taken, 1, (short) 1)))
+                .all()
+                .get();
+        link.select(taken);
+
+        link.assertRejected("check", taken + ": The topic is not copied");
+        link.succeed("switch", Gate.TOPICS);
+        link.assertRejected("check", "already switched", taken);
+        link.assertRejected("finish", taken, "--accept topics");
+    }
+
+    @Test
+    void aReturnReportsTheHistoryThatItWouldDelete() throws Exception {
+        OwnLink link = OwnLink.create("history", source, cluster);
+        TopicPartition partition = link.add(link.topicWith(5));
+        link.succeed("switch");
+        OwnLink.configure(cluster.admin(), ConfigResource.Type.TOPIC, partition.topic(), "retention.ms", "-1");
+        source.admin()
+                .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(3)))
+                .all()
+                .get();
+
+        link.assertRejected("return", "Offsets 0 to 2 of " + partition, "retention.ms=-1", "--accept history");
+        link.succeed("return", Gate.HISTORY);
+    }
+
+    @Test
+    void aWriteToTheSourceAfterTheSwitchBlocksTheFinish() throws Exception {
+        OwnLink link = OwnLink.create("forgotten", source, cluster);
+        TopicPartition partition = link.add(link.topicWith(1));
+        link.succeed("switch");
+        OwnLink.write(cluster.bootstrap(), partition, 1, "all");
+        Batches.awaitEqual(source.admin(), cluster.admin(), partition.topic());
+        OwnLink.write(source.bootstrap(), partition, 1, "all");
+
+        link.assertRejected("finish", partition + " before offset 3 that this cluster lacks");
+    }
+
+    @Test
+    void aGroupAtTheSourceBlocksTheFinish() throws Exception {
+        OwnLink link = OwnLink.create("stranded", source, cluster);
+        TopicPartition partition = link.add(link.topicWith(2));
+        link.commit(source.admin(), partition, 0);
+        link.succeed("switch");
+        link.assertRejected("finish", "may still read at the source: stranded");
+        try (var consumer = link.consumer(source.bootstrap())) {
+            consumer.subscribe(List.of(partition.topic()));
+            nextOffset(consumer::poll, partition);
+            link.assertRejected("finish", "would get no more records: stranded");
+            consumer.commitSync();
+        }
+
+        link.succeed("finish");
+
+        assertThat(link.committed(cluster.admin(), partition)).isEqualTo(2);
+    }
+
+    @Test
+    void aCopyIsDeletedOnlyIfTheSourceHasItsRecordsAndPositions() throws Exception {
+        OwnLink link = OwnLink.create("abandoned", source, cluster);
+        TopicPartition partition = link.add(link.topicWith(2));
+        Batches.awaitEqual(source.admin(), cluster.admin(), partition.topic());
+        link.commit(cluster.admin(), partition, 1);
+        LinkRequests.Delete delete = new LinkRequests.Delete(link.name(), true, Set.of());
+        assertThatThrownBy(() -> link.change("delete", delete))
+                .hasMessageContaining("positions of these groups: abandoned");
+        link.succeed("return");
+
+        source.admin().deleteTopics(List.of(partition.topic())).all().get();
+        eventually(() -> assertThat(source.admin().listTopics().names().get()).doesNotContain(partition.topic()));
+        assertThatThrownBy(() -> link.change("delete", delete))
+                .hasMessageContainingAll("the copy may be the only one", "history");
+
+        link.change("delete", new LinkRequests.Delete(link.name(), true, Set.of(Gate.GROUPS, Gate.HISTORY)));
+        eventually(() -> assertThat(cluster.admin().listTopics().names().get()).doesNotContain(partition.topic()));
+    }
+
+    @Test
+    void anOffsetThatCannotBeStoredIsExplainedAndCanBeAccepted() throws Exception {
+        OwnLink link = OwnLink.create("large", source, cluster);
+        TopicPartition partition = link.add(link.topicWith(2));
+        source.admin()
+                .alterConsumerGroupOffsets(link.name(), Map.of(partition, new OffsetAndMetadata(1, "m".repeat(6_000))))
+                .all()
+                .get();
+
+        link.assertRejected("switch", "offset.metadata.max.bytes");
+        link.succeed("switch", Gate.GROUPS);
+    }
+
+    @Test
+    void recordsThatTheSourceCompactedUnderAnEarlierPolicyDoNotBlockTheSwitch() throws Exception {
+        OwnLink link = OwnLink.create("policy", source, cluster);
+        TopicPartition partition = link.add(link.topicWith(3));
+        Batches.awaitEqual(source.admin(), cluster.admin(), partition.topic());
+        OwnLink.configure(source.admin(), ConfigResource.Type.TOPIC, partition.topic(), "segment.ms", "1");
+        OwnLink.configure(source.admin(), ConfigResource.Type.TOPIC, partition.topic(), "cleanup.policy", "compact");
+        eventually(() -> {
+            OwnLink.write(source.bootstrap(), partition, 1, "all");
+            assertThat(Batches.of(source.admin(), partition.topic()).get(0))
+                    .noneMatch(batch -> batch.baseOffset() == 0);
+        });
+        OwnLink.configure(source.admin(), ConfigResource.Type.TOPIC, partition.topic(), "cleanup.policy", "delete");
+
+        link.succeed("check");
+        link.succeed("switch");
+    }
+
+    @Test
+    void writesThatTheSourceHasNotReplicatedBlockTheSwitch(@TempDir Path folder) throws Exception {
+        try (SourceKafka leader = SourceKafka.start(folder.resolve("leader"), Map.of());
+                SourceKafka follower = leader.addBroker(folder.resolve("follower"), 2, Map.of())) {
+            TopicPartition partition = new TopicPartition("unreplicated", 0);
+            eventually(() -> leader.admin()
+                    .createTopics(List.of(new NewTopic(partition.topic(), Map.of(0, List.of(1, 2)))
+                            .configs(Map.of("min.insync.replicas", "2"))))
+                    .all()
+                    .get());
+            OwnLink link = OwnLink.create(partition.topic(), leader, cluster);
+            link.add(partition);
+            follower.kill();
+            eventually(() ->
+                    assertThat(leader.admin().describeCluster().nodes().get()).hasSize(1));
+            OwnLink.write(leader.bootstrap(), partition, 1, "1");
+
+            link.assertRejected("switch", "has not replicated all records of " + partition);
+        }
+    }
+}

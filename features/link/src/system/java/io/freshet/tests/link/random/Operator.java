@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tests.link.random;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.freshet.command.client.BrokerCommands;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.link.admin.LinkReport;
+import io.freshet.link.admin.LinkRequests;
+import io.freshet.link.cutover.CutoverResult;
+import io.freshet.link.cutover.Gate;
+import io.freshet.link.state.Link;
+import io.freshet.link.state.Phase;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Sends the commands of {@code freshet link} for one link, and knows the phases that {@code status} last showed. */
+final class Operator {
+    /** The only findings that are accepted. The groups may move in any order, and the job has processed what it purges. */
+    private static final Pattern HARMLESS =
+            Pattern.compile("^Group .* also reads |-repartition.* before they were copied");
+
+    private final ClusterPair clusters;
+    private final String link;
+    private final long bytesPerSecond;
+    private final BrokerCommands commands;
+    private final Map<String, Phase> phases = new ConcurrentHashMap<>();
+    private List<String> linked = List.of();
+
+    Operator(ClusterPair clusters, String link, long bytesPerSecond) {
+        this.clusters = clusters;
+        this.link = link;
+        this.bytesPerSecond = bytesPerSecond;
+        commands = new BrokerCommands(Map.of("bootstrap.servers", clusters.freshet.bootstrap()));
+    }
+
+    boolean isThrottled() {
+        return bytesPerSecond > 0;
+    }
+
+    boolean is(String topic, Phase phase) {
+        return phases.get(topic) == phase;
+    }
+
+    /** The cluster that assigns the topic's offsets. */
+    Side owner(String topic) {
+        return is(topic, Phase.SWITCHED) || is(topic, Phase.FINISHED) ? clusters.freshet : clusters.source;
+    }
+
+    /** Whether the cluster receives the topic's records. */
+    boolean serves(Side side, String topic) {
+        return side.equals(clusters.freshet) ? phases.containsKey(topic) : !is(topic, Phase.FINISHED);
+    }
+
+    List<String> linked(List<String> topics) {
+        return topics.stream().filter(linked::contains).toList();
+    }
+
+    void create() {
+        change("create", new LinkRequests.Connect(link, clusters.source.bootstrap(), null, bytesPerSecond));
+    }
+
+    void select(List<String> topics, List<String> groups) {
+        change("add", new LinkRequests.Add(link, new Link.Selection(topics, groups, true, false)));
+    }
+
+    /** Does not wait for records or offsets. */
+    void awaitListed(List<String> topics) {
+        Side.eventually("status lists " + topics, () -> {
+            readPhases();
+            assertThat(linked).containsAll(topics);
+            assertThat(clusters.freshet.shows(Side.APP, topics))
+                    .as("the application has access")
+                    .isTrue();
+        });
+    }
+
+    /** Runs {@code check}, {@code switch}, {@code return} or {@code finish}. */
+    void move(String command, List<String> topics) throws Rejection {
+        Map<String, Phase> expected = new HashMap<>(phases);
+        CutoverResult result = move(command, topics, Set.of());
+        if (!result.succeeded()
+                && !findings(result).isEmpty()
+                && findings(result).stream().allMatch(HARMLESS.asPredicate())) {
+            result = move(
+                    command,
+                    topics,
+                    result.gates().stream()
+                            .filter(gate -> !gate.findings().isEmpty())
+                            .map(gate -> Gate.parse(gate.gate()))
+                            .collect(Collectors.toSet()));
+        }
+        readPhases();
+        if (result.succeeded() || result.message().startsWith("The topics are returned")) {
+            for (String topic : topics) {
+                switch (command) {
+                    case "switch" -> expected.replace(topic, Phase.COPYING, Phase.SWITCHED);
+                    case "return" -> expected.put(topic, Phase.COPYING);
+                    case "finish" -> expected.put(topic, Phase.FINISHED);
+                    default -> {}
+                }
+            }
+        }
+        assertThat(phases).as("the phases after %s", result).isEqualTo(expected);
+        if (!result.succeeded()) {
+            throw new Rejection(result.message() + " " + String.join(" ", findings(result)));
+        }
+    }
+
+    private CutoverResult move(String command, List<String> topics, Set<Gate> accepted) throws Rejection {
+        return send(command, new LinkRequests.Move(link, topics, 0, accepted, false), CutoverResult.class);
+    }
+
+    private static List<String> findings(CutoverResult result) {
+        return result.gates().stream().flatMap(gate -> gate.findings().stream()).toList();
+    }
+
+    /** Returns the copies that were deleted. */
+    List<String> delete(boolean deletesTopics) throws Rejection {
+        List<String> deleted = send(
+                        "delete", new LinkRequests.Delete(link, deletesTopics, Set.of()), LinkRequests.Changed.class)
+                .topics();
+        assertThat(deleted).as("deleted topics").allMatch(topic -> deletesTopics && is(topic, Phase.COPYING));
+        deleted.forEach(phases::remove);
+        assertThat(phases.values()).as("the phases of the other topics").allMatch(Phase.FINISHED::equals);
+        linked = List.of();
+        return deleted;
+    }
+
+    private void readPhases() {
+        Side.eventually("status", () -> {
+            var topics = send("status", new LinkRequests.Status(link, List.of()), LinkReport.All.class)
+                    .links()
+                    .get(0)
+                    .topics();
+            assertThat(topics).noneMatch(topic -> topic.phase() == Phase.SWITCHING || topic.phase() == Phase.RETURNING);
+            topics.forEach(topic -> phases.put(topic.name(), topic.phase()));
+            linked = topics.stream().map(LinkReport.Topic::name).toList();
+        });
+    }
+
+    private void change(String command, Object request) {
+        Side.eventually(command, () -> send(command, request, LinkRequests.Changed.class));
+    }
+
+    private <T> T send(String command, Object request, Class<T> resultType) throws Rejection {
+        try {
+            return commands.run(LinkRequests.encode(command, request), resultType);
+        } catch (FreshetException e) {
+            if (Set.of(ErrorKind.INDETERMINATE, ErrorKind.INTERNAL, ErrorKind.CORRUPT)
+                    .contains(e.kind())) {
+                throw e;
+            }
+            throw new Rejection(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.link.digest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.freshet.broker.partition.PartitionLog;
+import io.freshet.common.runtime.Clock;
+import io.freshet.link.digest.Digests.Progress;
+import io.freshet.link.digest.Digests.Scope;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+class ColdComparisonTest {
+    @Test
+    void thePartitionsOfAStepAreReadConcurrently() {
+        ColdPartitions partitions = new ColdPartitions(4);
+        Map<TopicPartition, LeaderComparison> comparisons = new HashMap<>();
+        for (PartitionLog log : partitions.logs) {
+            Progress start = new Progress(new Comparison("orders", log.id().partition(), 0, -1, ""), false, List.of());
+            comparisons.put(
+                    log.id().topicPartition(),
+                    new LeaderComparison(log, new RecordComparer(false, entry -> false), start));
+        }
+        Clock clock = Clock.system();
+
+        DigestService.compare(
+                partitions, comparisons, Scope.SAMPLE, clock, clock.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+
+        assertThat(comparisons.values())
+                .allMatch(comparison -> comparison.progress().result().records() == 1);
+    }
+}

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Serves the built-in schema registry on a broker. */
-@NullMarked
-package io.freshet.broker.registry;
-
-import org.jspecify.annotations.NullMarked;

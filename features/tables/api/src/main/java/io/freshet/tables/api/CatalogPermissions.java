@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.api;
+
+import java.util.Collection;
+
+/** The permissions of the sender of one catalog request, in terms of topic ACLs. Calls do not block. */
+public interface CatalogPermissions {
+    /** What is done to a table. */
+    enum Action {
+        DESCRIBE,
+        READ,
+        CREATE,
+        /** A commit to a table that belongs to no topic. */
+        WRITE,
+        /** A commit to a topic's table. */
+        ALTER,
+        DELETE
+    }
+
+    /** The topics that are published as tables. */
+    Collection<TopicTable> topics();
+
+    /** Whether the ACLs of {@code topic} allow the action. A denial is not audited. */
+    boolean allows(Action action, String topic);
+
+    /** @throws io.freshet.common.FreshetException DENIED unless the ACLs of {@code topic} allow the action */
+    void require(Action action, String topic);
+
+    /** @throws io.freshet.common.FreshetException DENIED unless the sender may alter the cluster */
+    void requireOperator();
+}

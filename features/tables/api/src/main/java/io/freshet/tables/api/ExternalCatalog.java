@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.api;
+
+import java.util.Map;
+
+/**
+ * A catalog of tables outside of the cluster.
+ *
+ * @param uri of a REST catalog, or a JDBC address
+ * @param warehouse what the catalog calls the place of its tables; with JDBC the name of the catalog within its database
+ * @param credential by {@code login}: user:password, a token, id:secret or accessKey:secretKey. Empty: the default chain of AWS, or none
+ * @param region of AWS; empty if nothing is signed
+ * @param properties further ones in Iceberg's words, which may be secrets too
+ */
+public record ExternalCatalog(
+        Kind kind,
+        String uri,
+        String warehouse,
+        Login login,
+        String credential,
+        String region,
+        Map<String, String> properties) {
+    public ExternalCatalog {
+        properties = Map.copyOf(properties);
+    }
+
+    /** Glue and S3 Tables are REST catalogs with addresses and signatures of their own. */
+    public enum Kind {
+        rest,
+        jdbc,
+        glue,
+        s3tables
+    }
+
+    /** How requests say who asks. */
+    public enum Login {
+        none,
+        basic,
+        token,
+        oauth2,
+        sigv4
+    }
+
+    /** Without what is secret. */
+    @Override
+    public String toString() {
+        return uri;
+    }
+}

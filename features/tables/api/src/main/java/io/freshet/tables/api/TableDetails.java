@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.api;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a table holds.
+ *
+ * @param snapshots the newest first, up to 50
+ * @param snapshotCount of all
+ * @param deadLetters name of the table of records that did not fit; empty if there were none
+ * @param deadLetterCount how many it has
+ * @param rewriteCommand the command that fixes {@code wrongColumns}, without the options that locate the cluster; empty if there are none
+ * @param readers null if there is no table yet
+ */
+public record TableDetails(
+        List<Snapshot> snapshots,
+        int snapshotCount,
+        String deadLetters,
+        long deadLetterCount,
+        List<WrongColumn> wrongColumns,
+        String rewriteCommand,
+        @Nullable TableReaders readers) {
+    public TableDetails {
+        snapshots = List.copyOf(snapshots);
+        wrongColumns = List.copyOf(wrongColumns);
+    }
+
+    /** Of a table without wrong columns. */
+    public TableDetails(List<Snapshot> snapshots, int snapshotCount, String deadLetters, long deadLetterCount) {
+        this(snapshots, snapshotCount, deadLetters, deadLetterCount, List.of(), "", null);
+    }
+
+    /**
+     * One commit.
+     *
+     * @param id in digits, which are too many for some readers of JSON numbers
+     * @param operation in Iceberg's words, such as {@code append}
+     * @param addedRows those in files that it added
+     * @param rows those in files after it; −1 if it does not say
+     */
+    public record Snapshot(String id, long atMs, String operation, long addedRows, long rows) {}
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.api;
+
+import java.util.Map;
+
+/**
+ * A topic that is to be a table.
+ *
+ * @param topicId in Kafka's text form; a topic that was deleted and created anew has another one
+ * @param settings all of the topic's settings {@code table.*}, by their names
+ */
+public record TopicTable(String topic, String topicId, Map<String, String> settings) {
+    /** An entry that the broker adds to the settings if the table must not be published. Its value is the reason. */
+    public static final String REJECTION = "broker.rejection";
+
+    /** An entry that the broker adds to the settings while a broker of an earlier release may take over the table. */
+    public static final String OLD_BROKERS = "broker.compatibility";
+
+    public TopicTable {
+        settings = Map.copyOf(settings);
+    }
+
+    /** The table's name in the catalog, with dots between its parts, if the settings give it a valid one. */
+    public String tableName() {
+        return setting("table.namespace", "topics") + "." + setting("table.name", topic.replace('.', '_'));
+    }
+
+    private String setting(String name, String usual) {
+        String value = settings.getOrDefault(name, "").strip();
+        return value.isEmpty() ? usual : value;
+    }
+}

@@ -1,0 +1,309 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.tables.engine.batch.Round;
+import io.freshet.tables.engine.batch.Screening;
+import io.freshet.tables.engine.batch.Written;
+import io.freshet.tables.engine.catalog.TopicBinding;
+import io.freshet.tables.engine.commit.CommitStream;
+import io.freshet.tables.engine.commit.History;
+import io.freshet.tables.engine.commit.PartitionProgress;
+import io.freshet.tables.engine.commit.Rewrites;
+import io.freshet.tables.engine.commit.RightOfWay;
+import io.freshet.tables.engine.commit.StreamHead;
+import io.freshet.tables.engine.commit.TablePosition;
+import io.freshet.tables.engine.commit.TableTraits;
+import io.freshet.tables.engine.deadletters.DeadLetters;
+import io.freshet.tables.engine.deadletters.LetterTable;
+import io.freshet.tables.engine.formats.Decoders;
+import io.freshet.tables.engine.formats.TypeMapping;
+import io.freshet.tables.engine.index.DeleteMode;
+import io.freshet.tables.engine.maintenance.SmallDeletes;
+import io.freshet.tables.engine.rows.KeyColumns;
+import io.freshet.tables.engine.rows.RowLayout;
+import io.freshet.tables.engine.settings.RowSettings;
+import io.freshet.tables.engine.split.SplitRounds;
+import io.freshet.tables.engine.split.Writers;
+import io.freshet.tables.engine.topic.TimeOrderedLog;
+import io.freshet.tables.engine.topic.TopicLog;
+import io.freshet.tables.engine.topic.TopicLog.OffsetRange;
+import io.freshet.tables.engine.topic.TopicLog.TopicIdentity;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.TableUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Writes a topic's records into a table, each of them once. It may be stopped at any moment, and several may run: the table takes
+ * a commit only if it follows the one before, and whoever starts asks the table how far it is. Lives in the thread that runs it.
+ */
+public final class Publisher {
+    private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
+
+    /** Without a commit in between. */
+    private static final int MAX_FAILURES = 5;
+
+    private final Table table;
+    private final TopicLog log;
+    private final PublishSettings settings;
+    private final Clock clock;
+    private final Randomness randomness;
+    private final CommitStream stream;
+    private final History history;
+    private final RightOfWay corrections;
+    private final DeadLetters deadLetters;
+    private final PublisherParts parts;
+    private final SplitRounds splits;
+    private final String writer;
+    private final Screening screening = new Screening();
+
+    /** @param letters where records go that do not fit */
+    Publisher(
+            Table table,
+            LetterTable letters,
+            TopicLog log,
+            PublishSettings settings,
+            PublisherParts parts,
+            Clock clock,
+            Randomness randomness) {
+        this.table = table;
+        this.log = TimeOrderedLog.of(table, log);
+        this.settings = settings;
+        this.clock = clock;
+        this.randomness = randomness;
+        stream = new CommitStream(table);
+        history = new History(table);
+        corrections = new RightOfWay(table);
+        deadLetters = new DeadLetters(letters);
+        this.parts = parts;
+        splits = new SplitRounds(
+                table, deadLetters, parts.writers(), settings.rows().lag(), clock, randomness);
+        writer = randomness.nextUuid().toString();
+    }
+
+    /**
+     * Publishes until {@code isStopped}, or until the table has caught up if the settings say so; what was read is committed
+     * before. FENCED if another publisher takes over, INVALID if somebody has to decide something.
+     *
+     * @param listener hears of each commit
+     */
+    public void run(BooleanSupplier isStopped, CommitListener listener) {
+        TopicIdentity topic = log.identity();
+        StartOffsets start = new StartOffsets(topic, log, settings);
+        TopicBinding.in(table.properties()).ifPresent(owner -> start.requireOwner(owner.topic(), owner.topicId()));
+        if (TableUtil.formatVersion(table) < settings.rows().formatVersion()) {
+            table.updateProperties()
+                    .set(
+                            TableProperties.FORMAT_VERSION,
+                            Integer.toString(settings.rows().formatVersion()))
+                    .commit();
+        }
+        requireKeyColumns();
+        settings.requireDeletesOf(table);
+        TablePosition position = stream.resume();
+        long epoch = Math.max(position.head().map(StreamHead::epoch).orElse(0L), deadLetters.epoch()) + 1;
+        Map<Integer, OffsetRange> targets = settings.untilCaughtUp() ? log.ranges() : Map.of();
+        RegistryWait registryWait = new RegistryWait(clock, isStopped, listener.handlesFailures());
+        Decoders decoders = Decoders.of(topic.name(), table, settings.rows(), registryWait);
+        TypeMapping mapping = TypeMapping.of(table);
+        int failures = 0;
+        boolean isDone = false;
+        while (!isDone) {
+            try {
+                listener.entered(Stage.OPENING);
+                if (corrections.isAsked()) {
+                    corrections.give(clock, isStopped);
+                    position = stream.read();
+                }
+                settle(position, listener);
+                Rewrites.align(table);
+                if (TypeMapping.of(table) != mapping) { // after a rewrite, or its rollback
+                    mapping = TypeMapping.of(table);
+                    decoders = Decoders.of(topic.name(), table, settings.rows(), registryWait);
+                }
+                Map<Integer, OffsetRange> ranges = log.ranges();
+                Map<Integer, PartitionProgress> from = start.seek(position, ranges);
+                if (DeleteMode.of(table) == DeleteMode.positions && hasBacklog(from, ranges)) {
+                    listener.entered(Stage.INDEXING);
+                    if (!parts.indexes().update(table, isStopped, listener::indexing)) {
+                        return;
+                    }
+                }
+                long beganNanos = clock.nanoTime();
+                listener.entered(Stage.READING);
+                boolean maySplit =
+                        !screening.isOn() && !log.isMerging() && !isStopped.getAsBoolean() && !isCaughtUp(targets);
+                Optional<Written> written =
+                        maySplit ? splits.write(position.head(), from, ranges, isStopped) : Optional.empty();
+                Optional<FreshetException> blocker = Optional.empty();
+                if (written.isEmpty()) {
+                    SoloRound solo = soloRound(decoders, from);
+                    written = solo.write(() -> isCaughtUp(targets), isStopped, listener);
+                    blocker = solo.round().blocker().or(log::blocker);
+                }
+                if (written.isEmpty()) {
+                    continue;
+                }
+                if (KeyColumns.of(table).isPresent() && log.ranges().size() > ranges.size()) {
+                    written.get().discard().run(); // keys have moved, so the records must be merged
+                    continue;
+                }
+                Duration writing = Duration.ofNanos(clock.nanoTime() - beganNanos);
+                Optional<TablePosition> next = commit(topic, epoch, position, written.get(), listener);
+                if (next.isPresent() && !next.get().equals(position)) {
+                    Duration committing =
+                            Duration.ofNanos(clock.nanoTime() - beganNanos).minus(writing);
+                    committed(from, written.get(), writing, committing, listener);
+                }
+                isDone = written.get().isLast() && next.isPresent();
+                position = next.isPresent() ? next.get() : stream.read();
+                settle(position, listener);
+                if (blocker.isPresent() && next.isPresent() && !isDone) {
+                    throw blocker.get(); // after the commit, so that skipping the batch skips nothing else
+                }
+                failures = 0;
+            } catch (FreshetException e) {
+                failures++;
+                boolean isPassing = e.kind().isRetriable() || e.kind() == ErrorKind.MISSING;
+                if (!isPassing || failures == MAX_FAILURES || registryWait.wasEnded()) {
+                    throw e;
+                }
+                LOG.atLevel(listener.handlesFailures() || failures > 1 ? Level.DEBUG : Level.WARN)
+                        .log("Restarting from the table's last committed offsets: {}", e.getMessage());
+                isDone = false;
+                position = stream.read();
+            }
+        }
+    }
+
+    /** Rows of a table are replaced by one key, from the first on. */
+    private void requireKeyColumns() {
+        KeyColumns found = KeyColumns.of(table);
+        if (!found.equals(settings.keyColumns(RowLayout.of(table).value()))) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "The table " + settings.table()
+                            + (found.isPresent()
+                                    ? " is an upsert table with the key columns " + String.join(", ", found.names())
+                                            + " (" + RowSettings.MODE + "=upsert, " + RowSettings.KEY_COLUMNS + ")"
+                                    : " is append-only (" + RowSettings.MODE + "=append)")
+                            + "; use the same settings, or publish to another table with --table");
+        }
+    }
+
+    /** An idle table needs no key index. */
+    private static boolean hasBacklog(Map<Integer, PartitionProgress> from, Map<Integer, OffsetRange> ranges) {
+        return from.entrySet().stream().anyMatch(partition -> {
+            OffsetRange range = ranges.get(partition.getKey());
+            return range != null && range.end() > partition.getValue().next();
+        });
+    }
+
+    private SoloRound soloRound(Decoders decoders, Map<Integer, PartitionProgress> from) {
+        Round round = new Round(
+                table,
+                settings.rows(),
+                decoders,
+                deadLetters,
+                randomness.nextUuid().toString(),
+                from);
+        return new SoloRound(round, log, from, splits.takeSoloLength(), screening, clock);
+    }
+
+    private boolean isCaughtUp(Map<Integer, OffsetRange> targets) {
+        return settings.untilCaughtUp()
+                && targets.entrySet().stream()
+                        .allMatch(target -> log.position(target.getKey())
+                                >= target.getValue().end());
+    }
+
+    /** Dead letters follow the commit that has counted them. */
+    private void settle(TablePosition position, CommitListener listener) {
+        position.head()
+                .ifPresent(head ->
+                        deadLetters.settle(stream, head, randomness.nextUuid().toString()));
+        listener.deadLetters(position.head().map(deadLetters::remaining).orElse(0L));
+    }
+
+    /** The position after the commit; empty if another publisher was faster. */
+    private Optional<TablePosition> commit(
+            TopicIdentity topic, long epoch, TablePosition position, Written written, CommitListener listener) {
+        if (written.to().equals(position.head().map(StreamHead::partitions).orElse(Map.of()))) {
+            return Optional.of(position);
+        }
+        StreamHead head = new StreamHead(
+                topic.name(), topic.id(), epoch, writer, written.commitId(), written.to(), written.letters());
+        boolean isLight = written.isSmall() && !KeyColumns.of(table).isPresent();
+        listener.entered(written.isLast() && isLight ? Stage.FINISHING : Stage.COMMITTING);
+        Optional<TablePosition> after;
+        try {
+            after = parts.indexes().commit(table, position, head, written.change(), listener::indexing);
+        } catch (FreshetException e) {
+            if (e.kind() == ErrorKind.FENCED || e.kind() == ErrorKind.MISSING) {
+                discardRejected(written);
+            }
+            throw e;
+        }
+        if (after.isEmpty()) {
+            listener.conflicted();
+            discardRejected(written);
+        }
+        return after;
+    }
+
+    /** @param from the progress before the commit */
+    private void committed(
+            Map<Integer, PartitionProgress> from,
+            Written written,
+            Duration writing,
+            Duration committing,
+            CommitListener listener) {
+        Map<Integer, PartitionProgress> to = written.to();
+        screening.committed(to);
+        parts.writers()
+                .committed(new Writers.Work(
+                        increase(from, to, PartitionProgress::next), written.writers(), writing, committing));
+        listener.committed(new CommitReport(
+                increase(from, to, PartitionProgress::rows),
+                sum(to, PartitionProgress::rows),
+                sum(to, PartitionProgress::gaps),
+                increase(from, to, PartitionProgress::deadLetters),
+                increase(from, to, PartitionProgress::skipped),
+                written.schemaIds()));
+        int files = written.change().added().size() + written.change().deletes().size();
+        if (files > 0) {
+            listener.added(files, written.oldestTimestampMs());
+        }
+        new SmallDeletes(table, randomness).committed();
+        history.committed();
+    }
+
+    private static long increase(
+            Map<Integer, PartitionProgress> from,
+            Map<Integer, PartitionProgress> to,
+            ToLongFunction<PartitionProgress> number) {
+        return sum(to, number) - sum(from, number);
+    }
+
+    private static <T> long sum(Map<Integer, T> partitions, ToLongFunction<T> number) {
+        return partitions.values().stream().mapToLong(number).sum();
+    }
+
+    /** Without a history, a commit that succeeded and was followed by another one looks like a rejected one, so its files must stay. */
+    private void discardRejected(Written written) {
+        if (TableTraits.of(table).hasHistory()) {
+            written.discard().run();
+        }
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.tables.engine.commit.Rewrites;
+import io.freshet.tables.engine.commit.StreamHead;
+import io.freshet.tables.engine.index.DeleteMode;
+import io.freshet.tables.engine.maintenance.DeleteConversion;
+import io.freshet.tables.engine.rows.KeyColumns;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.util.SnapshotUtil;
+import org.slf4j.LoggerFactory;
+
+/** Snapshots of a table that say how far it was, and the way back to them. Used by one thread. */
+public final class TableHistory {
+    private final Table table;
+
+    public TableHistory(Table table) {
+        this.table = table;
+    }
+
+    /** From the current one back. */
+    public List<TableSnapshot> snapshots() {
+        List<TableSnapshot> found = new ArrayList<>();
+        for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
+            StreamHead.of(snapshot).ifPresent(head -> found.add(describe(snapshot, head)));
+        }
+        return found;
+    }
+
+    private static TableSnapshot describe(Snapshot snapshot, StreamHead head) {
+        Map<Integer, Long> next = new TreeMap<>();
+        head.partitions().forEach((partition, progress) -> next.put(partition, progress.next()));
+        String rows = snapshot.summary().getOrDefault("total-records", "0");
+        return new TableSnapshot(
+                snapshot.snapshotId(),
+                Instant.ofEpochMilli(snapshot.timestampMillis()).toString(),
+                Long.parseLong(rows),
+                next);
+    }
+
+    /** Publishers notice, for their next commit no longer follows. Dead letters go back when one starts or goes on. */
+    public TableSnapshot rollBack(long snapshotId) {
+        Optional<TableSnapshot> wanted =
+                snapshots().stream().filter(one -> one.id() == snapshotId).findFirst();
+        TableSnapshot target = wanted.orElseThrow(() -> new FreshetException(
+                ErrorKind.INVALID,
+                "The table " + table.name() + " has no snapshot " + snapshotId
+                        + " with published offsets in its history; omit --snapshot to list the available "
+                        + "snapshots"));
+        if (Rewrites.exist(table)) {
+            Rewrites.rollBack(table, snapshotId);
+        } else {
+            rollBackRows(snapshotId);
+        }
+        keepDeleteMode();
+        return target;
+    }
+
+    /** A snapshot from before a conversion has equality deletes, which some readers of the table reject. */
+    private void keepDeleteMode() {
+        if (KeyColumns.of(table).isPresent() && DeleteMode.of(table) == DeleteMode.positions) {
+            try {
+                new DeleteConversion(table, Randomness.secure()).run(DeleteMode.positions);
+            } catch (RuntimeException e) {
+                LoggerFactory.getLogger(TableHistory.class)
+                        .warn(
+                                "The table {} was rolled back, but may have equality deletes until its next maintenance;"
+                                        + " run freshet table convert to remove them now: {}",
+                                table.name(),
+                                e.getMessage());
+            }
+        }
+    }
+
+    private void rollBackRows(long snapshotId) {
+        try {
+            table.manageSnapshots().rollbackTo(snapshotId).commit();
+        } catch (ValidationException e) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE,
+                    "The table was modified concurrently: " + e.getMessage() + "; retry the operation",
+                    e);
+        }
+    }
+}

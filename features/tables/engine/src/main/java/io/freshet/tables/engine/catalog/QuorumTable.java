@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.catalog;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.tables.api.CatalogStore;
+import io.freshet.tables.api.CatalogStore.Change;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.apache.iceberg.BaseMetastoreTableOperations;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableMetadataParser;
+import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.exceptions.AlreadyExistsException;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.io.FileIO;
+import org.jspecify.annotations.Nullable;
+
+/** One table of {@link QuorumCatalog}: a commit writes new metadata, then moves the pointer from the ones that it knew. */
+final class QuorumTable extends BaseMetastoreTableOperations {
+    private final CatalogStore store;
+    private final FileIO files;
+    private final TableIdentifier table;
+    private final String name;
+    private final TableLocations locations;
+
+    QuorumTable(CatalogStore store, FileIO files, TableIdentifier table, TableLocations locations) {
+        this.locations = locations;
+        this.store = store;
+        this.files = files;
+        this.table = table;
+        this.name = CatalogNames.of(table);
+    }
+
+    @Override
+    protected String tableName() {
+        return table.toString();
+    }
+
+    @Override
+    public FileIO io() {
+        return files;
+    }
+
+    @Override
+    protected void doRefresh() {
+        String pointer = store.entries(name).get(name);
+        if (pointer != null) {
+            refreshFromMetadataLocation(pointer);
+        } else if (currentMetadataLocation() != null) {
+            throw new NoSuchTableException("Table does not exist: %s", table);
+        } else {
+            disableRefresh();
+        }
+    }
+
+    @Override
+    protected void doCommit(@Nullable TableMetadata base, TableMetadata metadata) {
+        if (base == null) {
+            QuorumCatalog.requireEntry(store, table.namespace());
+        }
+        String next = writeNewMetadataIfRequired(base == null, named(metadata));
+        String expected = base == null ? null : base.metadataFileLocation();
+        boolean isMoved;
+        try {
+            isMoved = store.swap(List.of(new Change(name, expected, next)));
+        } catch (FreshetException e) {
+            if (e.kind() == ErrorKind.INVALID || e.kind() == ErrorKind.THROTTLED) {
+                discard(next, metadata);
+                throw e;
+            }
+            throw new CommitStateUnknownException(e);
+        }
+        if (!isMoved && !isInHistory(next)) {
+            discard(next, metadata);
+            if (base == null) {
+                throw new AlreadyExistsException("Table already exists: %s", table);
+            }
+            throw new CommitFailedException("Table %s was modified concurrently", table);
+        }
+        if (base == null) {
+            withdrawIfOverlapping(next, metadata);
+        }
+    }
+
+    /** Simultaneous requests can all pass the check of their locations. Each checks again after its own change, so the later one notices. */
+    private void withdrawIfOverlapping(String pointer, TableMetadata metadata) {
+        boolean isWithdrawn;
+        try {
+            isWithdrawn = !locations.isUnused(table, metadata.location())
+                    && store.swap(List.of(new Change(name, pointer, null)));
+        } catch (FreshetException e) {
+            throw new CommitStateUnknownException(e);
+        }
+        if (isWithdrawn) {
+            discard(pointer, metadata);
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "The location '" + metadata.location()
+                            + "' overlaps the directory of a table that was created at the same time; retry with another location");
+        }
+    }
+
+    /** The file of a table that is being registered belongs to the caller. */
+    private void discard(String file, TableMetadata metadata) {
+        if (!file.equals(metadata.metadataFileLocation())) {
+            files.deleteFile(file);
+        }
+    }
+
+    /** Ignores {@code write.metadata.path}: the catalog, and a rebuild, find a table's directory by the location of this file. */
+    @Override
+    protected String metadataFileLocation(TableMetadata metadata, String fileName) {
+        return metadata.location().replaceFirst("/$", "") + "/metadata/" + fileName;
+    }
+
+    /**
+     * A change whose answer was lost is sent again, and is refused if it was taken and another one has followed. Iceberg deletes the files of
+     * a commit that is called failed.
+     */
+    private boolean isInHistory(String metadataLocation) {
+        try {
+            String pointer = store.entries(name).get(name);
+            return pointer != null
+                    && TableMetadataParser.read(files, pointer).previousFiles().stream()
+                            .anyMatch(entry -> entry.file().equals(metadataLocation));
+        } catch (RuntimeException e) {
+            throw new CommitStateUnknownException(e);
+        }
+    }
+
+    /** The files say which table they are, so that a lost catalog can be built from them. Those that are registered stay as they are. */
+    private TableMetadata named(TableMetadata metadata) {
+        List<String> parts = new ArrayList<>(Arrays.asList(table.namespace().levels()));
+        parts.add(table.name());
+        String own = EntryNames.property(parts);
+        if (metadata.metadataFileLocation() != null || own.equals(metadata.property(EntryNames.TABLE_PROPERTY, ""))) {
+            return metadata;
+        }
+        return TableMetadata.buildFrom(metadata)
+                .setProperties(Map.of(EntryNames.TABLE_PROPERTY, own))
+                .build();
+    }
+}

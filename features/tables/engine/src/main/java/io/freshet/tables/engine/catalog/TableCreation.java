@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.catalog;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.tables.engine.columns.ColumnRules;
+import io.freshet.tables.engine.commit.TableTraits;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.UpdateProperties;
+import org.apache.iceberg.catalog.Catalog;
+import org.apache.iceberg.catalog.SupportsNamespaces;
+import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.exceptions.BadRequestException;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
+import org.apache.iceberg.types.Types.NestedField;
+
+/**
+ * Creates tables in the form that a catalog accepts.
+ *
+ * @param location the directory for new tables; empty if the catalog or the namespace decides
+ */
+record TableCreation(CatalogDialect dialect, String location) {
+    static final TableCreation STANDARD = new TableCreation(CatalogDialect.STANDARD, "");
+
+    /** The catalog property with the value of {@code table.catalog.location}. */
+    static final String LOCATION = "freshet.location";
+
+    private static final Map<String, String> PROPERTIES = Map.of(
+            "format-version", "2",
+            "commit.retry.num-retries", "20",
+            "commit.retry.max-wait-ms", "2000",
+            "write.parquet.row-group-size-bytes", Integer.toString(32 << 20));
+
+    /** Each commit rewrites the whole history. A catalog that maintains its tables may fail to do so if these are set. */
+    private static final Map<String, String> EXPIRATION = Map.of(
+            TableProperties.MAX_SNAPSHOT_AGE_MS, "432000000",
+            TableProperties.MIN_SNAPSHOTS_TO_KEEP, "20",
+            TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "true");
+
+    static TableCreation of(CatalogDialect dialect, Map<String, String> catalogProperties) {
+        return new TableCreation(
+                dialect, catalogProperties.getOrDefault(LOCATION, "").strip());
+    }
+
+    /** The catalog properties with which a client of the broker creates tables in the same way. */
+    Map<String, String> forClients() {
+        return equals(STANDARD) ? Map.of() : Map.of(CatalogDialect.PROPERTY, dialect.toString(), LOCATION, location);
+    }
+
+    /** Throws Iceberg's exceptions. */
+    Table create(
+            Catalog catalog,
+            SupportsNamespaces namespaces,
+            TableIdentifier name,
+            NewTable wanted,
+            Map<String, String> binding) {
+        Schema schema = dialect == CatalogDialect.DATABRICKS
+                ? new Schema(optional(wanted.schema().columns()))
+                : wanted.schema();
+        Catalog.TableBuilder builder = catalog.buildTable(name, schema)
+                .withPartitionSpec(PartitionSpec.unpartitioned())
+                .withProperties(PROPERTIES)
+                .withProperties(expiresSnapshots() ? EXPIRATION : Map.of())
+                .withProperties(dialect.traits())
+                .withProperties(wanted.properties())
+                .withProperties(binding);
+        if (dialect == CatalogDialect.S3TABLES) { // Athena does not find a table with capitals in a column name
+            builder.withProperty(ColumnRules.NAMES_PROPERTY, "lowercase");
+        }
+        Optional<String> directory = directory(namespaces, name);
+        // The suffix keeps a new table out of the directory of a dropped or renamed one.
+        directory.ifPresent(parent -> builder.withLocation(parent.replaceFirst("/+$", "") + "/" + name.name() + "-"
+                + Randomness.secure().nextUuid().toString().substring(0, 8)));
+        try {
+            return builder.create();
+        } catch (BadRequestException | IllegalArgumentException e) {
+            if (dialect != CatalogDialect.GLUE || directory.isPresent()) {
+                throw e;
+            }
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "Glue requires a location for the table " + name + " (" + e.getMessage()
+                            + "); set the location of the database " + name.namespace()
+                            + " in Glue, or set table.catalog.location=s3://BUCKET/PREFIX in the broker configuration",
+                    e);
+        }
+    }
+
+    private boolean expiresSnapshots() {
+        TableTraits traits = TableTraits.of(dialect.traits());
+        return traits.hasHistory() && !traits.isSelfMaintained();
+    }
+
+    private Optional<String> directory(SupportsNamespaces namespaces, TableIdentifier name) {
+        if (!location.isEmpty()) {
+            return Optional.of(location.replaceFirst("/+$", "") + "/" + name.namespace());
+        }
+        if (dialect != CatalogDialect.GLUE) {
+            return Optional.empty();
+        }
+        Map<String, String> database = namespaces.loadNamespaceMetadata(name.namespace());
+        return Stream.of("location", "locationUri")
+                .map(key -> database.getOrDefault(key, "").strip())
+                .filter(value -> !value.isEmpty())
+                .findFirst();
+    }
+
+    private static List<NestedField> optional(List<NestedField> fields) {
+        return fields.stream()
+                .map(field -> NestedField.from(field)
+                        .asOptional()
+                        .ofType(optional(field.type()))
+                        .build())
+                .toList();
+    }
+
+    private static Type optional(Type type) {
+        if (type.isStructType()) {
+            return Types.StructType.of(optional(type.asStructType().fields()));
+        }
+        if (type.isListType()) {
+            return Types.ListType.ofOptional(
+                    type.asListType().elementId(), optional(type.asListType().elementType()));
+        }
+        return type;
+    }
+
+    /** Adds missing traits to a table of an earlier release. One that has been published to only gets the size limit. */
+    void upgrade(Table table) {
+        boolean isEmpty = table.currentSnapshot() == null;
+        Map<String, String> missing = new HashMap<>(dialect.traits());
+        missing.keySet()
+                .removeIf(name -> table.properties().containsKey(name)
+                        || !(isEmpty || name.equals(TableTraits.MAX_METADATA_BYTES)));
+        if (missing.isEmpty()) {
+            return;
+        }
+        UpdateProperties update = table.updateProperties();
+        missing.forEach(update::set);
+        if (isEmpty && !expiresSnapshots()) {
+            EXPIRATION.keySet().forEach(update::remove);
+        }
+        update.commit();
+    }
+}

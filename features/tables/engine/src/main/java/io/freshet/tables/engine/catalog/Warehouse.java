@@ -1,0 +1,436 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.catalog;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.tables.api.ExternalCatalog.Kind;
+import io.freshet.tables.api.TopicTable;
+import io.freshet.tables.engine.commit.TableTraits;
+import io.freshet.tables.engine.rows.ColumnFormat;
+import io.freshet.tables.engine.rows.RowLayout;
+import io.freshet.tables.engine.store.ClientFiles;
+import io.freshet.tables.engine.store.TableFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.iceberg.CatalogUtil;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.catalog.Catalog;
+import org.apache.iceberg.catalog.Namespace;
+import org.apache.iceberg.catalog.SupportsNamespaces;
+import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.exceptions.AlreadyExistsException;
+import org.apache.iceberg.exceptions.BadRequestException;
+import org.apache.iceberg.exceptions.ForbiddenException;
+import org.apache.iceberg.exceptions.NamespaceNotEmptyException;
+import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.io.FileInfo;
+import org.apache.iceberg.jdbc.JdbcCatalog;
+import org.apache.iceberg.jdbc.UncheckedSQLException;
+import org.apache.iceberg.rest.RESTCatalog;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tables and their catalog. In a local folder that is a SQLite file, which Iceberg's JDBC catalog and others read; several processes
+ * may write at a time. Whoever opens it closes it.
+ */
+public final class Warehouse implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Warehouse.class);
+
+    private final String where;
+    private final Catalog catalog;
+    private final SupportsNamespaces namespaces;
+    private final Closeable resources;
+    private final BooleanSupplier areTablesWanted;
+    private final TableCreation creation;
+
+    /** Null unless the catalog is an external REST catalog. */
+    private final @Nullable DelegatedAccess access;
+
+    /** Null for a local warehouse, whose files all belong to the user who opens it. */
+    private final @Nullable TableLocations locations;
+
+    private final @Nullable TopicBinding owner;
+
+    <C extends Catalog & SupportsNamespaces & Closeable> Warehouse(
+            String where, C catalog, @Nullable TableLocations locations) {
+        this(where, catalog, locations, TableCreation.STANDARD, null);
+    }
+
+    <C extends Catalog & SupportsNamespaces & Closeable> Warehouse(
+            String where,
+            C catalog,
+            @Nullable TableLocations locations,
+            TableCreation creation,
+            @Nullable DelegatedAccess access) {
+        this.creation = creation;
+        this.access = access;
+        this.where = where;
+        this.catalog = catalog;
+        this.namespaces = catalog;
+        this.resources = catalog;
+        this.locations = locations;
+        this.areTablesWanted = () -> true;
+        this.owner = null;
+    }
+
+    private Warehouse(Warehouse base, BooleanSupplier areTablesWanted, @Nullable TopicBinding owner) {
+        this.creation = base.creation;
+        this.access = base.access;
+        this.where = base.where;
+        this.catalog = base.catalog;
+        this.namespaces = base.namespaces;
+        this.resources = base.resources;
+        this.locations = base.locations;
+        this.areTablesWanted = areTablesWanted;
+        this.owner = owner;
+    }
+
+    /** The same warehouse for one topic: the tables that it creates are bound to the topic, and opening any other table is INVALID. */
+    public Warehouse forTopic(TopicTable topic) {
+        return new Warehouse(this, areTablesWanted, new TopicBinding(topic.topic(), topic.topicId()));
+    }
+
+    /** Where tables may store files. A local warehouse has no such rules. */
+    public TableLocations locations() {
+        return Objects.requireNonNull(locations);
+    }
+
+    /**
+     * The same warehouse for somebody who makes tables only while {@code areWanted}, as of the call. Who hears first that they are not, and
+     * then drops them, does not see them come again.
+     */
+    public Warehouse makingTablesWhile(BooleanSupplier areWanted) {
+        return new Warehouse(this, areWanted, owner);
+    }
+
+    /** The underlying catalog. The file access of its tables is not confined; use {@link #load} to work with files. */
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    /** The namespaces of {@link #catalog}. */
+    public SupportsNamespaces namespaces() {
+        return namespaces;
+    }
+
+    public CatalogDialect dialect() {
+        return creation.dialect();
+    }
+
+    /** The catalog properties with which commands name and create tables as the brokers do. */
+    public Map<String, String> clientProperties() {
+        return creation.forClients();
+    }
+
+    /** The tables of a cluster. */
+    public static Warehouse of(QuorumCatalog catalog) {
+        return new Warehouse("the cluster's catalog", catalog, catalog.locations());
+    }
+
+    /**
+     * The tables of a cluster, from outside of it. Files are read from the cluster's store, with this process's own credentials.
+     */
+    public static Warehouse of(CatalogAddress address) {
+        RESTCatalog catalog = new RESTCatalog();
+        try {
+            Map<String, String> properties = address.properties();
+            properties.put("io-impl", ClientFiles.class.getName());
+            catalog.initialize(LocalCatalog.NAME, properties);
+            return new Warehouse(
+                    "the catalog at " + address.node(),
+                    catalog,
+                    new TableLocations(null, null, ClientFiles.reserved(catalog.properties()), null),
+                    TableCreation.of(CatalogDialect.of(Kind.rest, catalog.properties()), catalog.properties()),
+                    null);
+        } catch (RuntimeException e) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE,
+                    "Cannot reach a table catalog at " + address.node() + ": " + e.getMessage()
+                            + (e.getCause() == null ? "" : " (" + e.getCause().getMessage() + ")")
+                            + "; specify a broker's HTTP listener (http.listener) with --http, and check --command-config",
+                    e);
+        }
+    }
+
+    /** Opens the warehouse in {@code folder}, which is made if it is new. */
+    public static Warehouse create(Path folder) {
+        try {
+            Files.createDirectories(folder);
+        } catch (IOException e) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "Cannot create the directory " + folder + " (" + e
+                            + "); specify another directory with --warehouse",
+                    e);
+        }
+        return connect(folder, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true));
+    }
+
+    /** Opens a warehouse that is there. */
+    public static Warehouse open(Path folder) {
+        if (!Files.isRegularFile(folder.resolve(LocalCatalog.FILE))) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "No warehouse found in " + folder.toAbsolutePath().normalize() + " (no " + LocalCatalog.FILE
+                            + "); specify the directory that the tables were published to");
+        }
+        return connect(folder, () -> new JdbcCatalog(ignored -> new LocalFiles(), null, true));
+    }
+
+    /** @param catalogs makes a catalog that is not initialized; tests put faults in */
+    static Warehouse connect(Path given, Supplier<JdbcCatalog> catalogs) {
+        Path folder = given.toAbsolutePath().normalize();
+        return new Warehouse(folder.toString(), LocalCatalog.connect(folder, catalogs), null);
+    }
+
+    /** The table; MISSING if there is none. */
+    public Table open(TableName name) {
+        try {
+            Table table = load(name.identifier());
+            return owner == null ? table : owner.require(name, table);
+        } catch (NoSuchTableException e) {
+            throw new FreshetException(
+                    ErrorKind.MISSING,
+                    "Table " + name + " does not exist in " + where + "; check --table and --warehouse",
+                    e);
+        }
+    }
+
+    /** Loads a table of any topic or engine; throws Iceberg's exceptions. */
+    public Table load(TableIdentifier name) {
+        TableIdentifier stored = stored(name);
+        return confined(stored, access == null ? catalog.loadTable(stored) : access.load(stored));
+    }
+
+    /** The name in the catalog. A table that an earlier release created with capitals in its name keeps that name. */
+    private TableIdentifier stored(TableIdentifier name) {
+        Namespace namespace = Namespace.of(
+                Arrays.stream(name.namespace().levels()).map(dialect()::spell).toArray(String[]::new));
+        TableIdentifier spelled = TableIdentifier.of(namespace, dialect().spell(name.name()));
+        try {
+            return spelled.equals(name) || catalog.tableExists(name) ? name : spelled;
+        } catch (BadRequestException | IllegalArgumentException | ForbiddenException e) {
+            return spelled; // the catalog rejects the other spelling
+        }
+    }
+
+    private boolean exists(TableIdentifier name) {
+        return catalog.tableExists(stored(name));
+    }
+
+    private Table confined(TableIdentifier name, Table table) {
+        return locations == null ? table : locations.confine(name, table);
+    }
+
+    /** The table, if it exists and belongs to {@code topic}. */
+    public Optional<Table> findOwned(TableName name, TopicTable topic) {
+        try {
+            return Optional.of(load(name.identifier())).filter(new TopicBinding(topic.topic(), topic.topicId())::owns);
+        } catch (NoSuchTableException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The table, if there is one. */
+    public Optional<Table> find(TableName name) {
+        return exists(name.identifier()) ? Optional.of(open(name)) : Optional.empty();
+    }
+
+    /** All tables, in order of their names. */
+    public List<TableName> names() {
+        List<TableName> names = new ArrayList<>();
+        collect(Namespace.empty(), names);
+        names.sort(Comparator.comparing(TableName::toString));
+        return names;
+    }
+
+    private void collect(Namespace parent, List<TableName> names) {
+        for (Namespace namespace : LoadedDirectories.children(namespaces, parent)) {
+            for (TableIdentifier table : catalog.listTables(namespace)) {
+                List<String> parts = new ArrayList<>(Arrays.asList(namespace.levels()));
+                parts.add(table.name());
+                names.add(new TableName(parts));
+            }
+            collect(namespace, names);
+        }
+    }
+
+    /** The table, made with these formats of keys and values if it is new. */
+    public Table openOrCreate(TableName name, ColumnFormat key, ColumnFormat value) {
+        return openOrCreate(name, new NewTable(RowLayout.schema(key, value), RowLayout.properties(key, value)));
+    }
+
+    /** The table, which begins as {@code wanted} if it is new. */
+    public Table openOrCreate(TableName name, NewTable wanted) {
+        if (exists(name.identifier())) {
+            return openAndClaim(name);
+        }
+        requireWanted(name);
+        requireNotReserved(name);
+        TableIdentifier stored = stored(name.identifier());
+        boolean isNamespaceNew = createNamespace(stored.namespace());
+        Table made;
+        try {
+            made = creation.create(catalog, namespaces, stored, wanted, owner == null ? Map.of() : owner.properties());
+        } catch (AlreadyExistsException e) {
+            return openAndClaim(name);
+        }
+        try {
+            requireWanted(name); // it may have been dropped, with its topic, since the first look
+        } catch (FreshetException e) {
+            if (find(name).filter(found -> found.uuid().equals(made.uuid())).isPresent()) {
+                drop(name);
+            }
+            if (isNamespaceNew) {
+                dropNamespace(name);
+            }
+            throw e;
+        }
+        return access == null ? confined(stored, made) : open(name);
+    }
+
+    private Table openAndClaim(TableName name) {
+        Table table = open(name);
+        if (owner == null) {
+            return table;
+        }
+        creation.upgrade(table);
+        if (owner.isRecordedIn(table)) {
+            return table;
+        }
+        requireWanted(name); // the publisher of a deleted topic must not take the table back
+        return owner.claim(name, table);
+    }
+
+    /** The name of a dead-letter table is taken as soon as its main table belongs to a topic. */
+    private void requireNotReserved(TableName name) {
+        TopicBinding creator = owner;
+        Optional<TableIdentifier> main = name.main().map(TableName::identifier);
+        if (creator == null || main.isEmpty() || !exists(main.get())) {
+            return;
+        }
+        if (TopicBinding.of(TopicBinding.metadata(load(main.get())))
+                .filter(found -> !found.topicId().equals(creator.topicId()))
+                .isPresent()) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "The name " + name
+                            + " is reserved for the dead letters of another topic; set table.name to an unused name");
+        }
+    }
+
+    private void requireWanted(TableName name) {
+        if (!areTablesWanted.getAsBoolean()) {
+            throw new FreshetException(
+                    ErrorKind.MISSING,
+                    "The topic of " + name
+                            + " was deleted or is no longer published as a table; see freshet table info");
+        }
+    }
+
+    /** Deletes a table with all that is in its folder; false if there is none. */
+    public boolean drop(TableName name) {
+        Optional<Table> table = find(name);
+        if (table.isEmpty()) {
+            return false;
+        }
+        TableTraits traits = TableTraits.of(table.get());
+        // S3 Tables rejects a drop without purge.
+        boolean isPurgedByCatalog =
+                catalog instanceof RESTCatalog && (traits.isSelfMaintained() || dialect() == CatalogDialect.S3TABLES);
+        TableFiles.requireExclusive(table.get());
+        catalog.dropTable(stored(name.identifier()), isPurgedByCatalog);
+        if (!isPurgedByCatalog && traits.canDeleteFiles()) {
+            CatalogUtil.deleteFiles(
+                    table.get().io(),
+                    TableFiles.list(table.get()).stream()
+                            .map(FileInfo::location)
+                            .toList(),
+                    "table");
+        }
+        return true;
+    }
+
+    /** Drops a table and deletes the files in its directory that its metadata refers to; throws Iceberg's exceptions. */
+    public void purge(TableIdentifier name) {
+        Table table = load(name);
+        TableFiles.requireExclusive(table);
+        boolean isRemote = catalog instanceof RESTCatalog; // deletes the files with its own credentials
+        if (!catalog.dropTable(name, isRemote)) {
+            throw new NoSuchTableException("Table does not exist: %s", name);
+        }
+        if (!isRemote) {
+            try {
+                CatalogUtil.dropTableData(table.io(), TopicBinding.metadata(table));
+            } catch (RuntimeException e) {
+                LOG.warn(
+                        "Dropped the table {}, but some of its files remain in {}: {}",
+                        name,
+                        table.location(),
+                        e.toString());
+            }
+        }
+    }
+
+    /** Removes the namespace of a table, if no other is in it. */
+    public void dropNamespace(TableName name) {
+        try {
+            namespaces.dropNamespace(stored(name.identifier()).namespace());
+        } catch (NamespaceNotEmptyException e) {
+            // It is somebody else's, too.
+        }
+    }
+
+    /** Returns whether it is new. */
+    private boolean createNamespace(Namespace namespace) {
+        if (!namespaces.namespaceExists(namespace)) {
+            if (namespace.length() > 1) { // some catalogs require the parent
+                createNamespace(Namespace.of(Arrays.copyOf(namespace.levels(), namespace.length() - 1)));
+            }
+            try {
+                namespaces.createNamespace(namespace, Collections.emptyMap()); // Iceberg asks it for null
+                return true;
+            } catch (AlreadyExistsException | UncheckedSQLException e) {
+                // Somebody may have been faster; the JDBC catalog says so by the database's own error.
+                if (!namespaces.namespaceExists(namespace)) {
+                    throw e;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Does something that changes a table; DENIED, with the catalog's reason, if its catalog does not let this process do so. */
+    public static <T> T changing(Supplier<T> change) {
+        try {
+            return change.get();
+        } catch (ForbiddenException e) {
+            throw new FreshetException(ErrorKind.DENIED, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try (resources) {
+            if (access != null) {
+                access.close();
+            }
+        } catch (IOException e) {
+            throw new FreshetException(ErrorKind.UNAVAILABLE, "Cannot close " + where + ": " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.columns;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types.NestedField;
+import org.apache.iceberg.types.Types.StructType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The declared types of a field and of the fields below it. Paths pass through lists and maps without a step of their own. A table
+ * property keeps the declarations, so that every reader of records converts them in the same way. Immutable once it is parsed.
+ */
+public final class DeclaredTypes {
+    public static final String SETTING = "table.column.types";
+    public static final String PROPERTY = "freshet.column-types";
+
+    /** The value that removes all declarations. */
+    static final String NO_DECLARATIONS = "none";
+
+    public static final DeclaredTypes NONE = new DeclaredTypes(NO_DECLARATIONS);
+
+    private final String text;
+    private final Map<String, DeclaredTypes> below = new HashMap<>();
+    private @Nullable DeclaredType type;
+
+    private DeclaredTypes(String text) {
+        this.text = text;
+    }
+
+    /** Parses {@code price:decimal(18,2), attrs:map<string,string>}. INVALID, with the reason, if the text is wrong. */
+    public static DeclaredTypes parse(String text) {
+        if (text.equalsIgnoreCase(NO_DECLARATIONS)) {
+            return NONE;
+        }
+        DeclaredTypes root = new DeclaredTypes(text);
+        DeclarationParser.parse(text, root::declare);
+        return root;
+    }
+
+    private void declare(String path, DeclaredType declared) {
+        DeclaredTypes at = this;
+        for (String step : path.split("\\.", -1)) {
+            if (at.type != null) {
+                break;
+            }
+            at = at.below.computeIfAbsent(step, name -> new DeclaredTypes(""));
+        }
+        if (at.type != null || !at.below.isEmpty()) {
+            throw Unfit.because(
+                    "'" + path + "' is declared twice, or together with a field that it contains or belongs to");
+        }
+        at.type = declared;
+    }
+
+    /** The declarations that the table was last published with. */
+    public static DeclaredTypes of(Table table) {
+        try {
+            return parse(table.properties().getOrDefault(PROPERTY, NO_DECLARATIONS));
+        } catch (FreshetException e) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "The property " + PROPERTY + " of table " + table.name() + " is not valid: " + e.getMessage()
+                            + "; set " + SETTING + " to replace it",
+                    e);
+        }
+    }
+
+    /** What {@link #parse} reads. */
+    public String text() {
+        return text;
+    }
+
+    /** Null if this field itself is not declared. */
+    @Nullable
+    DeclaredType type() {
+        return type;
+    }
+
+    /** The declarations of a field of this object. */
+    DeclaredTypes at(String name) {
+        if (below.isEmpty()) {
+            return NONE;
+        }
+        DeclaredTypes at = this;
+        for (String step : name.split("\\.", -1)) {
+            at = at.below.getOrDefault(step, NONE);
+        }
+        return at;
+    }
+
+    /**
+     * The columns that contradict their declarations. They keep their types until the table is rewritten.
+     *
+     * @return the declared type by the column's full name
+     */
+    public Map<String, Type> conflicts(Table table) {
+        Map<Integer, Type> byId = new LinkedHashMap<>();
+        Columns columns = new Columns(table.schema().asStruct(), OtherNames.of(table));
+        List<NestedField> ofFields = columns.row().fields().stream()
+                .filter(column -> column.name().equals(ColumnNames.KEY) || !columns.isOwn(column))
+                .toList();
+        conflictsIn(StructType.of(ofFields), columns.names(), byId);
+        Map<String, Type> conflicts = new LinkedHashMap<>();
+        byId.forEach((id, declared) -> conflicts.put(table.schema().findColumnName(id), declared));
+        return conflicts;
+    }
+
+    private void conflictsIn(Type parent, OtherNames names, Map<Integer, Type> conflicts) {
+        if (!parent.isNestedType()) {
+            return;
+        }
+        for (NestedField column : parent.asNestedType().fields()) {
+            DeclaredTypes own = parent.isStructType() ? at(names.fieldOf(column)) : this;
+            if (own.type == null) {
+                own.conflictsIn(column.type(), names, conflicts);
+            } else if (!own.type.matches(column.type())) {
+                conflicts.put(column.fieldId(), own.type.type());
+            }
+        }
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof DeclaredTypes declared && text.equals(declared.text);
+    }
+
+    @Override
+    public int hashCode() {
+        return text.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.columns;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.iceberg.data.GenericRecord;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.types.Types.NestedField;
+import org.apache.iceberg.types.Types.StructType;
+
+/** Fills the columns of an object. */
+final class StructFiller extends Filler {
+    private final Record empty;
+    private final String path;
+    private final DeclaredTypes declared;
+    private final ColumnRules rules;
+
+    /** By the keys of decoded values. */
+    private final Map<String, Slot> slots = new HashMap<>();
+
+    private record Slot(int position, String field, Filler filler) {}
+
+    /** @param isOfField false for the columns that no field may fill */
+    StructFiller(
+            StructType type,
+            String path,
+            DeclaredTypes declared,
+            OtherNames names,
+            ColumnRules rules,
+            Predicate<NestedField> isOfField) {
+        this.empty = GenericRecord.create(type);
+        this.path = path;
+        this.declared = declared;
+        this.rules = rules;
+        List<Slot> all = new ArrayList<>();
+        for (int i = 0; i < type.fields().size(); i++) {
+            NestedField column = type.fields().get(i);
+            if (isOfField.test(column)) {
+                String field = names.fieldOf(column);
+                Slot slot = new Slot(
+                        i, field, Filler.of(column, Unfit.path(path, field), declared.at(field), names, rules));
+                all.add(slot);
+                slots.putIfAbsent(field, slot);
+            }
+        }
+        for (Slot slot : all) {
+            names.of(type.fields().get(slot.position()).fieldId()).forEach(name -> slots.putIfAbsent(name, slot));
+        }
+    }
+
+    @Override
+    Record fillPresent(Object value, ExactValues exact) {
+        if (!(value instanceof Map<?, ?> fields)) {
+            throw Unfit.mismatch(path, InferredType.nameOf(value), empty.struct());
+        }
+        Record row = empty.copy();
+        fields.forEach((key, field) -> {
+            int before = exact.size();
+            Slot slot = slots.get(key);
+            if (slot != null) {
+                row.set(slot.position(), slot.filler().fill(field, exact));
+            } else if (field != null && !(rules.hasNumberedFields() && NumberedField.TYPE_KEY.equals(key))) {
+                keepWithoutColumn(field, Unfit.path(path, rules.nameOf(key.toString())), exact);
+            }
+            if (exact.size() > before) {
+                exact.nest(before, ExactValues.field(slot == null ? rules.nameOf(key.toString()) : slot.field()));
+            }
+        });
+        return row;
+    }
+
+    /** Keeps a value that tells no type, such as an empty array, as text. */
+    static void keepWithoutColumn(Object value, String path, ExactValues exact) {
+        if (InferredType.hasType(value)) {
+            throw Unfit.field(path, "has no column");
+        }
+        exact.add(value instanceof Inexact inexact ? inexact.exact() : JsonText.of(value));
+    }
+
+    @Override
+    boolean hasColumnsForPresent(Object value) {
+        if (value instanceof Map<?, ?> fields) {
+            for (Map.Entry<?, ?> field : fields.entrySet()) {
+                Slot slot = slots.get(field.getKey());
+                if (slot == null
+                        ? InferredType.needsColumn(
+                                field.getValue(), declared.at(field.getKey().toString()))
+                        : !slot.filler().hasColumns(field.getValue())) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    @Override
+    void addNeedsOfPresent(Object value, InferredType needs) {
+        if (value instanceof Map<?, ?> fields) {
+            fields.forEach((key, field) -> {
+                Slot slot = slots.get(key);
+                if (slot == null) {
+                    needs.addField(key.toString(), field);
+                } else {
+                    slot.filler().addNeeds(field, needs.field(slot.field()));
+                }
+            });
+        }
+    }
+}

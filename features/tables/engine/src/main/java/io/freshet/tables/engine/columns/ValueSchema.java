@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.columns;
+
+import java.util.Map;
+import java.util.Set;
+import org.apache.iceberg.types.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a schema says of values.
+ *
+ * @param type of the columns that they need; null if they are always null
+ * @param sources how fields of {@code type}, by their numbers there, are called in values; without one as the field itself
+ */
+public record ValueSchema(@Nullable Type type, Map<Integer, Source> sources) {
+    /** The key in {@code sources} of the full name and the aliases of an Avro record type. */
+    public static final int RECORD_ID = -1;
+
+    /**
+     * @param name in decoded values
+     * @param formerNames of the field
+     * @param declaration null in formats whose fields always go to the column of their name or number
+     */
+    public record Source(
+            String name, Set<String> formerNames, @Nullable Declaration declaration) {
+        public Source(String name, Set<String> formerNames) {
+            this(name, formerNames, null);
+        }
+    }
+
+    /**
+     * How a schema declares a field, list element or map value. It decides where values go if their column has another type.
+     *
+     * @param typeName the name that the type has as a branch of a union
+     * @param isUnion whether the type is a struct with a field for each branch
+     */
+    public record Declaration(String typeName, boolean isUnion) {}
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.commit;
+
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.encryption.EncryptionManager;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.io.FileIO;
+import org.apache.iceberg.io.LocationProvider;
+
+/**
+ * Checks whether a reported conflict is with the commit itself, as when a proxy retries a request that has succeeded. Iceberg would treat the
+ * commit as failed, and delete the manifests that the table now refers to.
+ */
+record CheckedConflicts(TableOperations real) implements TableOperations {
+    /** A view of {@code table} with this check. Only for commits that add a snapshot. */
+    static Table view(Table table) {
+        return new BaseTable(
+                new CheckedConflicts(DraftTable.operations(table)), table.name(), ((BaseTable) table).reporter());
+    }
+
+    @Override
+    public void commit(TableMetadata base, TableMetadata metadata) {
+        try {
+            real.commit(base, metadata);
+        } catch (CommitFailedException conflict) {
+            TableMetadata now;
+            try {
+                now = real.refresh();
+            } catch (RuntimeException e) {
+                throw new CommitStateUnknownException(e);
+            }
+            if (now != null
+                    && (now.snapshot(metadata.currentSnapshot().snapshotId()) != null
+                            || hasNewHead(now, base, metadata))) {
+                throw new CommitStateUnknownException(conflict);
+            }
+            throw conflict;
+        }
+    }
+
+    /** Another engine may have expired the snapshot already. */
+    private static boolean hasNewHead(TableMetadata now, TableMetadata base, TableMetadata committed) {
+        String head = committed.property(SavedHead.PROPERTY, "");
+        return !head.equals(base.property(SavedHead.PROPERTY, "")) && head.equals(now.property(SavedHead.PROPERTY, ""));
+    }
+
+    @Override
+    public TableMetadata current() {
+        return real.current();
+    }
+
+    @Override
+    public TableMetadata refresh() {
+        return real.refresh();
+    }
+
+    @Override
+    public FileIO io() {
+        return real.io();
+    }
+
+    @Override
+    public EncryptionManager encryption() {
+        return real.encryption();
+    }
+
+    @Override
+    public String metadataFileLocation(String fileName) {
+        return real.metadataFileLocation(fileName);
+    }
+
+    @Override
+    public LocationProvider locationProvider() {
+        return real.locationProvider();
+    }
+
+    @Override
+    public TableOperations temp(TableMetadata uncommitted) {
+        return real.temp(uncommitted);
+    }
+
+    @Override
+    public long newSnapshotId() {
+        return real.newSnapshotId();
+    }
+
+    @Override
+    public boolean requireStrictCleanup() {
+        return real.requireStrictCleanup();
+    }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.commit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.util.SnapshotUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a commit changes among offsets that were published before. Its snapshot says so, for what older ones have counted is no longer
+ * true there.
+ *
+ * @param ranges by partition
+ * @param readAt the snapshot that the replaced files were read at; null if none are
+ * @param claim that must still be held; it goes with the commit
+ * @param replacesAll whether the commit removes all earlier data files and delete files
+ */
+public record Correction(
+        Map<Integer, Range> ranges, @Nullable Long readAt, Optional<Claim> claim, boolean replacesAll) {
+    static final String CORRECTED = "freshet.corrected";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    public Correction {
+        ranges = Map.copyOf(ranges);
+    }
+
+    public Correction(Map<Integer, Range> ranges, @Nullable Long readAt, Optional<Claim> claim) {
+        this(ranges, readAt, claim, false);
+    }
+
+    /** Offsets from {@code from} up to, and without, {@code to}, and what is counted more for them. */
+    public record Range(long from, long to, ProgressChange change) {}
+
+    /** What {@code snapshot} has corrected. */
+    public static Map<Integer, Range> of(Snapshot snapshot) {
+        String text = snapshot.summary() == null ? null : snapshot.summary().get(CORRECTED);
+        if (text == null) {
+            return Map.of();
+        }
+        try {
+            return JSON.readValue(text, new TypeReference<Map<Integer, Range>>() {});
+        } catch (JsonProcessingException e) {
+            throw new FreshetException(
+                    ErrorKind.CORRUPT,
+                    "Snapshot " + snapshot.snapshotId() + " has a correction that cannot be read: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** Whether publishers alone have written since {@code head}; not if there were corrections, or the table went back. */
+    public static boolean isPublishingOnly(Table table, StreamHead head) {
+        for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
+            if (StreamHead.isOf(snapshot, head.commitId())) {
+                return true;
+            }
+            if (snapshot.summary() != null && snapshot.summary().containsKey(CORRECTED)) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the commit is in the table, whatever its answer was. */
+    public static boolean isIn(Table table, String commitId) {
+        for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
+            if (StreamHead.isOf(snapshot, commitId)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    String json() {
+        try {
+            return JSON.writeValueAsString(new TreeMap<>(ranges));
+        } catch (JsonProcessingException e) {
+            throw new FreshetException(ErrorKind.INTERNAL, "Cannot write a correction as JSON: " + e.getMessage(), e);
+        }
+    }
+}

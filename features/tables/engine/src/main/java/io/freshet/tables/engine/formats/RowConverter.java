@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.formats;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Turns;
+import io.freshet.tables.engine.columns.GrowingTable;
+import io.freshet.tables.engine.columns.Unfit;
+import io.freshet.tables.engine.rows.HeapSize;
+import io.freshet.tables.engine.rows.KeyColumns;
+import io.freshet.tables.engine.rows.RowChange;
+import io.freshet.tables.engine.rows.RowLayout;
+import io.freshet.tables.engine.rows.WriterMemory;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.iceberg.data.Record;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Headers;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Converts records to rows, and adds the columns that they need. It looks at a slice of records at a time, so that new columns get types
+ * that hold all of their values. A rejected record adds no column. Used by one thread, for one commit.
+ */
+public final class RowConverter {
+    private static final Logger LOG = LoggerFactory.getLogger(RowConverter.class);
+
+    /** The heap that the decoded records of one slice may take. A small record can decode to a large value. */
+    private static final long MAX_SLICE_BYTES = 32L << 20;
+
+    private static final long SLOT_BYTES = 8;
+
+    private final long maxSliceBytes = Math.min(MAX_SLICE_BYTES, WriterMemory.slotBytes() / 8);
+    private final GrowingTable table;
+    private final Decoders decoders;
+    private final Turns turns = new Turns();
+    private RowColumns columns;
+    private boolean hasLogged;
+
+    /** Null for an append-only table. */
+    private final @Nullable KeyedRecords keyed;
+
+    /** @param isDebezium whether an event that deletes the row precedes each tombstone */
+    public RowConverter(GrowingTable table, Decoders decoders, boolean isDebezium) {
+        this(table, decoders, isDebezium, false);
+    }
+
+    /** @param keepsPositions whether the rows of an upsert table store their positions in the source database */
+    public RowConverter(GrowingTable table, Decoders decoders, boolean isDebezium, boolean keepsPositions) {
+        this.table = table;
+        this.decoders = decoders;
+        columns = new RowColumns(table);
+        keyed = KeyColumns.of(table.table()).isPresent() ? new KeyedRecords(table, isDebezium, keepsPositions) : null;
+    }
+
+    /** @param reason why the record cannot be decoded; empty if it can */
+    private record Draft(
+            ConsumerRecord<byte @Nullable [], byte @Nullable []> record,
+            @Nullable Decoded key,
+            @Nullable Decoded value,
+            String reason) {}
+
+    /** The table properties that the records so far have changed. */
+    public Map<String, String> properties() {
+        return keyed == null ? Map.of() : keyed.sources.changes();
+    }
+
+    /** The layout of the rows of the latest slice. */
+    public RowLayout layout() {
+        return columns.layout();
+    }
+
+    /** Converts {@code records} in their order, one slice at a time as the iteration reaches it. It can be iterated once. */
+    public Iterable<Converted> convert(List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
+        return convert(records, slice -> {});
+    }
+
+    /** @param onSlice sees each slice before its first element is returned. The table's columns may have changed for it */
+    public Iterable<Converted> convert(
+            List<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records, Consumer<List<Converted>> onSlice) {
+        Iterator<ConsumerRecord<byte @Nullable [], byte @Nullable []>> remaining = records.iterator();
+        return () -> new Iterator<>() {
+            private Iterator<Converted> slice = Collections.emptyIterator();
+
+            @Override
+            public boolean hasNext() {
+                return slice.hasNext() || remaining.hasNext();
+            }
+
+            @Override
+            public Converted next() {
+                if (!slice.hasNext() && remaining.hasNext()) {
+                    List<Converted> converted = convertSlice(decodeSlice(remaining));
+                    onSlice.accept(converted);
+                    slice = converted.iterator();
+                }
+                return slice.next();
+            }
+        };
+    }
+
+    private List<Draft> decodeSlice(Iterator<ConsumerRecord<byte @Nullable [], byte @Nullable []>> records) {
+        List<Draft> drafts = new ArrayList<>();
+        long rowBytes = SLOT_BYTES * layout().schema().columns().size();
+        long sizeBytes = 0;
+        while (sizeBytes < maxSliceBytes && records.hasNext()) {
+            ConsumerRecord<byte @Nullable [], byte @Nullable []> record = records.next();
+            turns.step();
+            try {
+                Decoded key = decode(decoders.keys(), record.key(), record.headers());
+                Decoded value = decode(decoders.values(), record.value(), record.headers());
+                sizeBytes += rowBytes + sizeBytes(key) + sizeBytes(value);
+                drafts.add(new Draft(record, key, value, ""));
+            } catch (RuntimeException | StackOverflowError e) {
+                drafts.add(new Draft(record, null, null, reasonOf(e)));
+            }
+        }
+        return drafts;
+    }
+
+    private static long sizeBytes(@Nullable Decoded decoded) {
+        return decoded == null
+                ? 0
+                : HeapSize.of(decoded.value()) + HeapSize.of(decoded.change().before());
+    }
+
+    /** Only a fault of the record is a reason. Errors of the registry, for example, are thrown again. */
+    private String reasonOf(Throwable error) {
+        if (error instanceof FreshetException e) {
+            if (e.kind() != ErrorKind.INVALID) {
+                throw e;
+            }
+            return Unfit.bounded(String.valueOf(e.getMessage()));
+        }
+        if (error instanceof StackOverflowError) {
+            return "The record or its schema is nested too deeply to be converted";
+        }
+        if (!hasLogged) {
+            hasLogged = true;
+            LOG.warn(
+                    "Unexpected error while converting a record for {}",
+                    table.table().name(),
+                    error);
+        }
+        return Unfit.bounded("The record cannot be converted because of an unexpected error: " + error);
+    }
+
+    /** Rows are converted again after the table has assigned IDs to their new columns. */
+    private List<Converted> convertSlice(List<Draft> drafts) {
+        RowChange.Delete lastMove = keyed == null ? null : keyed.lastMove();
+        while (true) {
+            if (keyed != null) {
+                keyed.rewindTo(lastMove);
+            }
+            List<Converted> converted = drafts.stream().map(this::fill).toList();
+            boolean hasGrown = columns.grow();
+            if (keyed != null && keyed.addOwnColumns(layout(), converted)) {
+                columns = new RowColumns(table);
+            } else if (!hasGrown) {
+                return converted;
+            }
+        }
+    }
+
+    private static @Nullable Decoded decode(Decoder decoder, byte @Nullable [] bytes, Headers headers) {
+        return bytes == null ? null : decoder.decode(bytes, headers);
+    }
+
+    private Converted fill(Draft draft) {
+        turns.step();
+        if (!draft.reason().isEmpty()) {
+            return new Converted(draft.record(), null, null, draft.reason());
+        }
+        try {
+            Decoded value = columns.placed(draft.value());
+            return columns.fit(draft.key(), value, layout -> fit(layout, draft, value));
+        } catch (IdentityChange e) {
+            return new Converted(draft.record(), null, null, String.valueOf(e.getMessage()), true);
+        } catch (RuntimeException | StackOverflowError e) {
+            return new Converted(draft.record(), null, null, reasonOf(e));
+        }
+    }
+
+    private Converted fit(RowLayout layout, Draft draft, @Nullable Decoded value) {
+        Decoded key = draft.key();
+        if (keyed != null) {
+            return keyed.convert(layout, draft.record(), key, value);
+        }
+        Record row = layout.row(draft.record(), key == null ? null : key.value(), value == null ? null : value.value());
+        return new Converted(draft.record(), row, null, "");
+    }
+}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.maintenance;
+
+import io.freshet.common.runtime.Randomness;
+import io.freshet.tables.engine.index.DeleteMode;
+import io.freshet.tables.engine.rows.FileRows;
+import java.io.IOException;
+import java.util.Map;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableUtil;
+import org.apache.iceberg.actions.BinPackRewriteFilePlanner;
+import org.apache.iceberg.actions.RewriteFileGroup;
+import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.util.DeleteFileSet;
+
+/**
+ * Writes the rows of small files, and of files with many deleted rows, into larger ones, and removes or merges delete files. Each group of
+ * files is a commit.
+ */
+final class Compaction {
+    /** Version 4 is not final. */
+    private static final int MAX_FORMAT_VERSION = 3;
+
+    private static final int MIN_INPUT_FILES = 4;
+
+    private final Table table;
+    private final Randomness randomness;
+    private final long targetBytes;
+    private int before;
+    private int after;
+
+    Compaction(Table table, Randomness randomness, long targetBytes) {
+        this.table = table;
+        this.randomness = randomness;
+        this.targetBytes = targetBytes;
+    }
+
+    /** Files that are gone. */
+    int before() {
+        return before;
+    }
+
+    /** Files that came for them. */
+    int after() {
+        return after;
+    }
+
+    void run() {
+        rewriteRows(MIN_INPUT_FILES);
+        table.refresh();
+        DeleteMode mode = DeleteMode.of(table);
+        DeleteRewrite.Outcome merge = new DeleteRewrite(table, randomness, mode, Map.of()).run();
+        if (merge == DeleteRewrite.Outcome.COMMITTED && mode == DeleteMode.positions) {
+            // Only now does the metadata show how many rows of each file are deleted.
+            rewriteRows(Integer.MAX_VALUE);
+        }
+    }
+
+    private void rewriteRows(int minInputFiles) {
+        table.refresh();
+        Snapshot start = table.currentSnapshot();
+        int formatVersion = TableUtil.formatVersion(table);
+        if (start == null || formatVersion > MAX_FORMAT_VERSION) {
+            return;
+        }
+        boolean hasPositions = DeleteMode.of(table) == DeleteMode.positions;
+        BinPackRewriteFilePlanner planner =
+                new BinPackRewriteFilePlanner(table, Expressions.alwaysTrue(), start.snapshotId(), true);
+        // Positions are cheap to apply, so Iceberg's threshold of 30% deleted rows decides. Otherwise any delete file
+        // does.
+        planner.init(Map.of(
+                BinPackRewriteFilePlanner.TARGET_FILE_SIZE_BYTES,
+                Long.toString(targetBytes),
+                BinPackRewriteFilePlanner.MAX_FILE_GROUP_SIZE_BYTES,
+                Long.toString(targetBytes),
+                BinPackRewriteFilePlanner.MIN_INPUT_FILES,
+                Integer.toString(minInputFiles),
+                BinPackRewriteFilePlanner.DELETE_FILE_THRESHOLD,
+                Integer.toString(hasPositions ? Integer.MAX_VALUE : 1)));
+        LiveFiles live = new LiveFiles(table);
+        GroupRewrite.Plan plan =
+                new GroupRewrite.Plan(start, formatVersion, DeleteFileSet.of(live.deletes(start)), hasPositions);
+        try (CloseableIterable<RewriteFileGroup> groups = planner.plan().groups()) {
+            for (RewriteFileGroup group : groups) {
+                new GroupRewrite(table, randomness, live, plan, group.fileScanTasks())
+                        .run()
+                        .ifPresent(written -> {
+                            before += group.fileScanTasks().size();
+                            after += written.size();
+                        });
+            }
+        } catch (IOException e) {
+            throw FileRows.unreadable(table, e);
+        }
+    }
+}

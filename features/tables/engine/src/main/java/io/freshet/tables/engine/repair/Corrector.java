@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.repair;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.tables.engine.commit.CommitStream;
+import io.freshet.tables.engine.commit.Correction;
+import io.freshet.tables.engine.commit.PartitionProgress;
+import io.freshet.tables.engine.commit.Rewrites;
+import io.freshet.tables.engine.commit.RightOfWay;
+import io.freshet.tables.engine.commit.StreamHead;
+import io.freshet.tables.engine.commit.TableChange;
+import io.freshet.tables.engine.commit.TablePosition;
+import io.freshet.tables.engine.deadletters.DeadLetters;
+import io.freshet.tables.engine.index.KeyIndexes;
+import io.freshet.tables.engine.topic.TopicLog;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.exceptions.ForbiddenException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Commits corrections while publishers go on. A correction takes over the epoch and the name of the newest publisher: that one sees that
+ * the table has moved, reads it again and goes on. All attempts of one have the same id, so it is in the table once or not at all. Used by
+ * one thread.
+ */
+final class Corrector {
+    private static final Logger LOG = LoggerFactory.getLogger(Corrector.class);
+    private static final int ATTEMPTS = 50;
+
+    private final Table table;
+    private final CommitStream stream;
+    private final RightOfWay rightOfWay;
+    private final DeadLetters letters;
+    private final Randomness randomness;
+    private @Nullable FreshetException lastFailure;
+
+    Corrector(Table table, DeadLetters letters, Randomness randomness) {
+        this.table = table;
+        this.letters = letters;
+        this.randomness = randomness;
+        stream = new CommitStream(table);
+        rightOfWay = new RightOfWay(table);
+    }
+
+    /** Where the table is, with all dead letters in their table. INVALID if nothing is published yet. */
+    TablePosition begin() {
+        TablePosition position = stream.read();
+        if (position.head().isEmpty()) {
+            throw new FreshetException(
+                    ErrorKind.INVALID, "Nothing has been published to the table " + table.name() + " yet");
+        }
+        if (!stream.contains(position.head().orElseThrow().commitId())) {
+            position = stream.resume(); // another engine has expired the snapshots with offsets
+        }
+        Rewrites.align(table);
+        settle(position);
+        return position;
+    }
+
+    Table table() {
+        return table;
+    }
+
+    DeadLetters letters() {
+        return letters;
+    }
+
+    void requireSameTopic(TopicLog log, TablePosition position) {
+        String id = position.head().orElseThrow().topicId();
+        if (!log.identity().id().equals(id)) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "The table " + table.name() + " belongs to a topic with ID " + id + ", but topic "
+                            + log.identity().name() + " has a different ID because it was deleted and re-created");
+        }
+    }
+
+    /**
+     * Commits {@code change}, which was made for {@code planned}.
+     *
+     * @param letterFile of new dead letters, and {@code withdrawn}, with those that are none any more
+     * @param progress what is counted afterwards, from what is counted at the moment of the commit
+     * @return the position after it; empty if others have changed the same files or columns, or corrected something: plan again
+     */
+    Optional<TablePosition> commit(
+            String commitId,
+            TablePosition planned,
+            TableChange change,
+            Optional<String> letterFile,
+            Optional<String> withdrawn,
+            UnaryOperator<Map<Integer, PartitionProgress>> progress) {
+        try {
+            return race(commitId, planned, change, letterFile, withdrawn, progress);
+        } finally {
+            rightOfWay.end();
+        }
+    }
+
+    private Optional<TablePosition> race(
+            String commitId,
+            TablePosition planned,
+            TableChange change,
+            Optional<String> letterFile,
+            Optional<String> withdrawn,
+            UnaryOperator<Map<Integer, PartitionProgress>> progress) {
+        TablePosition position = planned;
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            StreamHead head = position.head().orElseThrow();
+            StreamHead to = new StreamHead(
+                    head.topic(),
+                    head.topicId(),
+                    head.epoch(),
+                    head.writer(),
+                    commitId,
+                    progress.apply(new HashMap<>(head.partitions())),
+                    letterFile,
+                    withdrawn);
+            Optional<TablePosition> after;
+            try {
+                after = stream.commit(position, to, change);
+            } catch (FreshetException e) {
+                throwIfForbidden(e);
+                if (e.kind() == ErrorKind.UNAVAILABLE) {
+                    return Optional.empty();
+                }
+                if (e.kind() != ErrorKind.FENCED) {
+                    throw e;
+                }
+                after = Optional.empty(); // by a publisher that has just started
+            }
+            if (after.isPresent()) {
+                settleSoon(after.get());
+                return after;
+            }
+            if (attempt > 0) { // the first one is as old as the plan
+                rightOfWay.ask();
+            }
+            position = stream.read();
+            if (!Correction.isPublishingOnly(table, planned.head().orElseThrow())) {
+                return Optional.empty();
+            }
+            settle(position);
+        }
+        throw new FreshetException(
+                ErrorKind.UNAVAILABLE,
+                "The table " + table.name() + " is being written continuously, and the repair failed to commit in "
+                        + ATTEMPTS + " attempts; pause the table with freshet table pause and retry");
+    }
+
+    /** Commits only if nobody has written since {@code position}; false if somebody has, and publishers then wait for the next attempt. */
+    boolean commitAt(
+            String commitId,
+            TablePosition position,
+            TableChange change,
+            Optional<String> withdrawn,
+            Map<Integer, PartitionProgress> after) {
+        return commitAt(to -> stream.commit(position, to, change), commitId, position, withdrawn, after);
+    }
+
+    /** The same for a change that deletes keys. */
+    boolean commitAt(
+            KeyIndexes indexes,
+            String commitId,
+            TablePosition position,
+            TableChange change,
+            Optional<String> withdrawn,
+            Map<Integer, PartitionProgress> after) {
+        return commitAt(to -> indexes.commit(table, position, to, change), commitId, position, withdrawn, after);
+    }
+
+    private boolean commitAt(
+            Function<StreamHead, Optional<TablePosition>> commit,
+            String commitId,
+            TablePosition position,
+            Optional<String> withdrawn,
+            Map<Integer, PartitionProgress> after) {
+        StreamHead head = position.head().orElseThrow();
+        StreamHead to = new StreamHead(
+                head.topic(),
+                head.topicId(),
+                head.epoch(),
+                head.writer(),
+                commitId,
+                after,
+                Optional.empty(),
+                withdrawn);
+        lastFailure = null;
+        try {
+            Optional<TablePosition> done = commit.apply(to);
+            if (done.isPresent()) {
+                settleSoon(done.get());
+                rightOfWay.end();
+                return true;
+            }
+        } catch (FreshetException e) {
+            throwIfForbidden(e);
+            if (e.kind() != ErrorKind.UNAVAILABLE && e.kind() != ErrorKind.FENCED) {
+                throw e;
+            }
+            lastFailure = e.kind() == ErrorKind.UNAVAILABLE ? e : null;
+        }
+        rightOfWay.ask();
+        return false;
+    }
+
+    /** Why the latest {@code commitAt} has failed; empty if another commit was faster. */
+    Optional<FreshetException> lastFailure() {
+        return Optional.ofNullable(lastFailure);
+    }
+
+    private static void throwIfForbidden(FreshetException e) {
+        if (e.getCause() instanceof ForbiddenException forbidden) {
+            throw forbidden;
+        }
+    }
+
+    /** The correction is in the table, so a failure is none of it: whoever writes next does the same. */
+    void settleSoon(TablePosition position) {
+        try {
+            settle(position);
+        } catch (FreshetException e) {
+            LOG.info(
+                    "Failed to update the dead letters of {}; the next write will update them: {}",
+                    table.name(),
+                    e.getMessage());
+        }
+    }
+
+    private void settle(TablePosition position) {
+        position.head()
+                .ifPresent(head ->
+                        letters.settle(stream, head, randomness.nextUuid().toString()));
+    }
+}

@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.repair;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.tables.engine.batch.RowBatch;
+import io.freshet.tables.engine.batch.Trial;
+import io.freshet.tables.engine.commit.Correction;
+import io.freshet.tables.engine.commit.ProgressChange;
+import io.freshet.tables.engine.commit.TableChange;
+import io.freshet.tables.engine.commit.TablePosition;
+import io.freshet.tables.engine.deadletters.DeadLetters;
+import io.freshet.tables.engine.deadletters.Letter;
+import io.freshet.tables.engine.deadletters.LetterFilter;
+import io.freshet.tables.engine.deadletters.LetterTable;
+import io.freshet.tables.engine.formats.Converted;
+import io.freshet.tables.engine.formats.Decoders;
+import io.freshet.tables.engine.rows.KeyColumns;
+import io.freshet.tables.engine.rows.RowPlace;
+import io.freshet.tables.engine.settings.RowSettings;
+import io.freshet.tables.engine.topic.TopicLog;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.apache.iceberg.Table;
+
+/**
+ * Makes rows of the dead letters that fit now, or discards them. One commit of the main table adds the rows and names the letters that go;
+ * their table follows, now or with whoever writes next. Used by one thread.
+ */
+public final class Replay {
+    private static final int LETTERS_AT_A_TIME = 1_000;
+    private static final int ATTEMPTS = 5;
+
+    private final Table table;
+    private final DeadLetters letters;
+    private final RowSettings settings;
+    private final Randomness randomness;
+    private final Corrector corrector;
+
+    /**
+     * @param rows that dead letters became; in an upsert table, the dead letters that were applied
+     * @param superseded dead letters of an upsert table that were removed, because later records have replaced or deleted their keys
+     * @param stay how many did not, by the reason
+     */
+    public record Done(long rows, long superseded, Map<String, Long> stay) {}
+
+    public Replay(Table table, LetterTable letters, RowSettings settings, Randomness randomness) {
+        this.table = table;
+        this.letters = new DeadLetters(letters);
+        this.settings = settings;
+        this.randomness = randomness;
+        corrector = new Corrector(table, this.letters, randomness);
+    }
+
+    /**
+     * Replays the letters that {@code filter} means.
+     *
+     * @param topic opens the topic, which only an upsert table needs
+     */
+    public Done run(LetterFilter filter, Supplier<TopicLog> topic) {
+        String commitId = randomness.nextUuid().toString();
+        if (KeyColumns.of(table).isPresent()) {
+            try (TopicLog log = topic.get()) {
+                return repairKeys(filter, log, commitId);
+            }
+        }
+        return withdraw(filter, commitId, Attempt::replay);
+    }
+
+    /** Removes dead letters and counts their records as skipped; returns how many. */
+    public long discard(LetterFilter filter) {
+        return withdraw(filter, randomness.nextUuid().toString(), Attempt::skip).rows();
+    }
+
+    private Done withdraw(LetterFilter filter, String commitId, BiConsumer<Attempt, Letter> action) {
+        Done last = new Done(0, 0, Map.of());
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            TablePosition position = corrector.begin();
+            if (Correction.isIn(table, commitId)) {
+                return last; // although the answer was another one
+            }
+            Attempt one = new Attempt(position, commitId + "-" + attempt);
+            Optional<Table> source = letters.table();
+            if (source.isPresent()) {
+                source.get().refresh();
+                filter.read(source.get(), position.head().orElseThrow().topic(), letter -> action.accept(one, letter));
+                one.convert();
+            }
+            last = new Done(one.taken.size(), 0, one.stay);
+            if (one.commit(commitId)) {
+                return last;
+            }
+        }
+        throw modifiedConcurrently();
+    }
+
+    private Done repairKeys(LetterFilter filter, TopicLog log, String commitId) {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            TablePosition position = corrector.begin();
+            corrector.requireSameTopic(log, position);
+            try (UpsertRepair repair =
+                    new UpsertRepair(corrector, position, settings, log, () -> false, commitId, attempt)) {
+                Optional<UpsertCounts.Result> result = repair.replay(filter);
+                if (result.isPresent()) {
+                    long applied = result.get().appliedLetters();
+                    return new Done(
+                            applied,
+                            result.get().withdrawn().size() - applied,
+                            result.get().stay());
+                }
+            }
+        }
+        throw modifiedConcurrently();
+    }
+
+    private FreshetException modifiedConcurrently() {
+        return new FreshetException(
+                ErrorKind.UNAVAILABLE,
+                "The table " + table.name() + " is being modified concurrently; retry the operation");
+    }
+
+    /** The letters as they are now. */
+    private final class Attempt {
+        final TablePosition position;
+        final RowBatch batch;
+        final Trial trial;
+        final Map<RowPlace, Letter> waiting = new HashMap<>();
+        final Map<RowPlace, Boolean> taken = new HashMap<>();
+        final Map<Integer, Correction.Range> ranges = new HashMap<>();
+        final Map<String, Long> stay = new TreeMap<>();
+
+        Attempt(TablePosition position, String filesId) {
+            this.position = position;
+            Decoders decoders = Decoders.of(table, settings, () -> true);
+            batch = new RowBatch(table, settings, decoders, filesId);
+            trial = new Trial(table, settings, decoders);
+        }
+
+        void replay(Letter letter) {
+            if (!taken.containsKey(letter.place())) {
+                waiting.put(letter.place(), letter);
+            }
+            if (waiting.size() == LETTERS_AT_A_TIME) {
+                convert();
+            }
+        }
+
+        void skip(Letter letter) {
+            if (taken.put(letter.place(), true) == null) {
+                count(letter, new ProgressChange(0, 0, 0, -1, -letter.digest(), 1, 1));
+            }
+        }
+
+        private void convert() {
+            List<Letter> all = new ArrayList<>(waiting.values());
+            waiting.clear();
+            int start = 0;
+            for (Trial.Part part : trial.split(all.stream().map(Letter::record).toList())) {
+                if (part.reason().isEmpty()) {
+                    convert(all.subList(start, start + part.records().size()));
+                } else {
+                    stay.merge(part.reason(), 1L, Long::sum);
+                }
+                start += part.records().size();
+            }
+        }
+
+        private void convert(List<Letter> some) {
+            Iterator<Letter> letters = some.iterator();
+            for (Converted converted :
+                    batch.convert(some.stream().map(Letter::record).toList())) {
+                Letter letter = letters.next();
+                if (converted.isFitting()) {
+                    taken.put(letter.place(), true);
+                    count(letter, new ProgressChange(1, batch.add(converted), 0, -1, -letter.digest(), 0, 1));
+                } else {
+                    stay.merge(converted.reason(), 1L, Long::sum);
+                }
+            }
+        }
+
+        private void count(Letter letter, ProgressChange one) {
+            long offset = letter.record().offset();
+            ranges.merge(
+                    letter.record().partition(),
+                    new Correction.Range(offset, offset + 1, one),
+                    (all, next) -> new Correction.Range(
+                            Math.min(all.from(), next.from()),
+                            Math.max(all.to(), next.to()),
+                            all.change().plus(next.change())));
+        }
+
+        /** Whether it is done. */
+        boolean commit(String commitId) {
+            if (taken.isEmpty()) {
+                batch.discard();
+                return true;
+            }
+            TableChange change = TableChange.correcting(
+                    batch.columns(), batch.finishRows(), List.of(), new Correction(ranges, null, Optional.empty()));
+            String withdrawn = letters.withdraw(commitId, taken.keySet());
+            return corrector
+                    .commit(commitId, position, change, Optional.empty(), Optional.of(withdrawn), progress -> {
+                        ranges.forEach((partition, range) ->
+                                progress.computeIfPresent(partition, (key, before) -> before.plus(range.change())));
+                        return progress;
+                    })
+                    .isPresent();
+        }
+    }
+}

@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.repair;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.tables.engine.catalog.TopicBinding;
+import io.freshet.tables.engine.commit.Claim;
+import io.freshet.tables.engine.commit.Correction;
+import io.freshet.tables.engine.commit.Marks;
+import io.freshet.tables.engine.commit.PartitionProgress;
+import io.freshet.tables.engine.commit.ProgressChange;
+import io.freshet.tables.engine.commit.RewriteCommit;
+import io.freshet.tables.engine.commit.StreamHead;
+import io.freshet.tables.engine.commit.TableChange;
+import io.freshet.tables.engine.commit.TablePosition;
+import io.freshet.tables.engine.deadletters.DeadLetters;
+import io.freshet.tables.engine.deadletters.LetterFilter;
+import io.freshet.tables.engine.deadletters.LetterTable;
+import io.freshet.tables.engine.formats.SourceTables;
+import io.freshet.tables.engine.rows.KeyColumns;
+import io.freshet.tables.engine.rows.RowPlace;
+import io.freshet.tables.engine.rows.RowRemoval;
+import io.freshet.tables.engine.rows.Truncation;
+import io.freshet.tables.engine.topic.TopicLog;
+import io.freshet.tables.engine.topic.TopicLog.OffsetRange;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+
+/**
+ * Says from where publishing goes on. Ahead: what lies between is left out and counted as skipped. Back: rows and dead letters from there
+ * on go, and come again. Used by one thread.
+ */
+public final class Seek {
+    private static final int ATTEMPTS = 5;
+
+    private final Table table;
+    private final DeadLetters letters;
+    private final Randomness randomness;
+    private final Corrector corrector;
+
+    /**
+     * One partition.
+     *
+     * @param from the next offset before, and {@code to}, afterwards: not after the one that was asked for if it is back, since counts are
+     *     known only where a commit has ended
+     * @param skipped offsets that will not become rows
+     * @param again rows and dead letters that go, and come again
+     */
+    public record Step(long from, long to, long skipped, long again) {}
+
+    public Seek(Table table, LetterTable letters, Randomness randomness) {
+        this.table = table;
+        this.letters = new DeadLetters(letters);
+        this.randomness = randomness;
+        corrector = new Corrector(table, this.letters, randomness);
+    }
+
+    /** What {@link #run} would do, by partition; only those that move. */
+    public Map<Integer, Step> plan(TopicLog log, LogPoint point) {
+        return plan(log, point, corrector.begin());
+    }
+
+    private Map<Integer, Step> plan(TopicLog log, LogPoint point, TablePosition position) {
+        Map<Integer, OffsetRange> ranges = log.ranges();
+        Map<Integer, PartitionProgress> published =
+                position.head().orElseThrow().partitions();
+        boolean isUpsert = KeyColumns.of(table).isPresent();
+        if (isUpsert && isBack(point.in(log, ranges), published)) {
+            return fromTheBeginning(point, ranges, published);
+        }
+        Marks marks = Marks.of(table);
+        Map<Integer, Step> steps = new TreeMap<>();
+        point.in(log, ranges).forEach((partition, wanted) -> {
+            PartitionProgress now = published.get(partition);
+            if (now == null) {
+                if (point.offsets().containsKey(partition)) {
+                    throw new FreshetException(
+                            ErrorKind.INVALID,
+                            "No records of partition " + partition + " have been published yet; omit it from --to");
+                }
+                return;
+            }
+            if (wanted > now.next()) {
+                steps.put(partition, new Step(now.next(), wanted, wanted - now.next(), 0));
+            } else if (wanted < now.next()) {
+                PartitionProgress mark = marks.before(partition, wanted).orElseThrow();
+                long start =
+                        ranges.getOrDefault(partition, new OffsetRange(0, 0)).start();
+                if (mark.next() < start) {
+                    mark = marks.after(partition, start).orElseThrow();
+                }
+                ProgressChange since = ProgressChange.between(mark, now);
+                if (mark.next() < now.next()) {
+                    steps.put(partition, new Step(now.next(), mark.next(), 0, since.rows() + since.deadLetters()));
+                }
+            }
+        });
+        return steps;
+    }
+
+    private static boolean isBack(Map<Integer, Long> wanted, Map<Integer, PartitionProgress> published) {
+        return wanted.entrySet().stream()
+                .anyMatch(one -> published.containsKey(one.getKey())
+                        && one.getValue() < published.get(one.getKey()).next());
+    }
+
+    /**
+     * The only way back for rows that replace others: what a row was before is in the topic alone, and a key may have records in several
+     * partitions.
+     */
+    private Map<Integer, Step> fromTheBeginning(
+            LogPoint point, Map<Integer, OffsetRange> ranges, Map<Integer, PartitionProgress> published) {
+        boolean isWhole = published.entrySet().stream()
+                .allMatch(one -> ranges.containsKey(one.getKey())
+                        && ranges.get(one.getKey()).start() <= one.getValue().start());
+        if (!point.everywhere().equals(Optional.of(0L)) || !isWhole) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "The table " + table.name()
+                            + " is an upsert table, and earlier versions of its rows exist only in the topic: "
+                            + (isWhole
+                                    ? "rewind to the start of the topic with --to earliest"
+                                    : "the topic has already deleted its earliest records. Use freshet table rollback "
+                                            + "to return to a snapshot"));
+        }
+        Map<Integer, Step> steps = new TreeMap<>();
+        published.forEach((partition, now) -> {
+            if (now.next() > now.start()) {
+                steps.put(partition, new Step(now.next(), now.start(), 0, now.rows() + now.deadLetters()));
+            }
+        });
+        return steps;
+    }
+
+    /** Moves the table; returns what it did. */
+    public Map<Integer, Step> run(TopicLog log, LogPoint point) {
+        String commitId = randomness.nextUuid().toString();
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            TablePosition position = corrector.begin();
+            Map<Integer, Step> steps = plan(log, point, position);
+            if (steps.isEmpty() || commit(position, steps, commitId, attempt)) {
+                return steps;
+            }
+        }
+        throw busy();
+    }
+
+    private FreshetException busy() {
+        return new FreshetException(
+                ErrorKind.UNAVAILABLE,
+                "Records are being published continuously; pause " + table.name()
+                        + " with freshet table pause and retry");
+    }
+
+    /** Deletes all rows and dead letters, and forgets their source tables. The table then begins at {@code point}, like a new one. */
+    public Map<Integer, Step> startOver(TopicLog log, LogPoint point, boolean isDryRun) {
+        TablePosition position = corrector.begin();
+        corrector.requireSameTopic(log, position);
+        StreamHead head = position.head().orElseThrow();
+        Map<Integer, Long> starts = new HashMap<>(point.in(log, log.ranges()));
+        head.partitions().forEach((partition, now) -> starts.putIfAbsent(partition, now.next()));
+        Map<Integer, Step> steps = new TreeMap<>();
+        Map<Integer, PartitionProgress> after = new HashMap<>();
+        starts.forEach((partition, start) -> {
+            PartitionProgress now = head.partitions().getOrDefault(partition, PartitionProgress.at(0));
+            steps.put(partition, new Step(now.next(), start, Math.max(0, start - now.next()), 0));
+            after.put(
+                    partition,
+                    PartitionProgress.at(start)
+                            .plus(new ProgressChange(0, 0, 0, 0, 0, 0, now.withdrawn() + now.deadLetters())));
+        });
+        if (isDryRun) {
+            return steps;
+        }
+        Claim claim = Claim.take(table, randomness.nextUuid().toString());
+        try {
+            TableMetadata planned = TopicBinding.metadata(table);
+            TableMetadata empty = TableMetadata.buildFrom(planned)
+                    .removeProperties(Set.of(Truncation.PROPERTY))
+                    .setProperties(Map.of(SourceTables.PROPERTY, "{}"))
+                    .build();
+            StreamHead to = new StreamHead(
+                    head.topic(),
+                    head.topicId(),
+                    head.epoch(),
+                    head.writer(),
+                    claim.id(),
+                    after,
+                    Optional.empty(),
+                    withdraw(place -> true, claim.id()));
+            // As a rewrite, because its rollback restores the properties.
+            if (!new RewriteCommit(planned, empty, List.of(), claim).commit(table, position, to)) {
+                throw busy();
+            }
+            corrector.settleSoon(new TablePosition(Optional.of(to), null));
+            return steps;
+        } finally {
+            Leftovers.clear(table, letters.table(), claim);
+        }
+    }
+
+    private boolean commit(TablePosition position, Map<Integer, Step> steps, String commitId, int attempt) {
+        Map<Integer, PartitionProgress> before = position.head().orElseThrow().partitions();
+        Marks marks = Marks.of(table);
+        Map<Integer, Correction.Range> corrected = new HashMap<>();
+        Map<Integer, PartitionProgress> after = new HashMap<>(before);
+        steps.forEach((partition, step) -> {
+            PartitionProgress now = Objects.requireNonNull(before.get(partition));
+            if (step.to() > step.from()) {
+                after.put(partition, now.skippingTo(step.to()));
+            } else {
+                PartitionProgress mark = marks.before(partition, step.to()).orElseThrow();
+                long gone = now.deadLetters() - mark.deadLetters();
+                long withdrawn = now.withdrawn() + gone - mark.withdrawn();
+                after.put(partition, mark.plus(new ProgressChange(0, 0, 0, 0, 0, 0, withdrawn)));
+                corrected.put(partition, new Correction.Range(step.to(), Long.MAX_VALUE, ProgressChange.NONE));
+            }
+        });
+        String filesId = commitId + "-" + attempt;
+        RowRemoval removal = new RowRemoval(table, filesId);
+        Optional<String> withdrawn = Optional.empty();
+        boolean removesAll = !corrected.isEmpty() && KeyColumns.of(table).isPresent();
+        if (!corrected.isEmpty()) {
+            long lowest = corrected.values().stream()
+                    .mapToLong(Correction.Range::from)
+                    .min()
+                    .orElse(0);
+            if (!removesAll) {
+                removal.run(lowest, Long.MAX_VALUE, place -> isAfter(corrected, place), (place, digest) -> {});
+            }
+            withdrawn = withdraw(place -> isAfter(corrected, place), filesId);
+        }
+        TableChange change = TableChange.correcting(
+                Optional.empty(),
+                removal.kept(),
+                removal.removed(),
+                new Correction(corrected, position.snapshotId(), Optional.empty(), removesAll));
+        return corrector.commitAt(commitId, position, change, withdrawn, after);
+    }
+
+    private static boolean isAfter(Map<Integer, Correction.Range> corrected, RowPlace place) {
+        Correction.Range range = corrected.get(place.partition());
+        return range != null && place.offset() >= range.from();
+    }
+
+    private Optional<String> withdraw(Predicate<RowPlace> isGone, String filesId) {
+        Set<RowPlace> gone = new HashSet<>();
+        letters.table().ifPresent(found -> {
+            found.refresh();
+            LetterFilter.ALL.read(found, "", letter -> {
+                if (isGone.test(letter.place())) {
+                    gone.add(letter.place());
+                }
+            });
+        });
+        return gone.isEmpty() ? Optional.empty() : Optional.of(letters.withdraw(filesId, gone));
+    }
+}

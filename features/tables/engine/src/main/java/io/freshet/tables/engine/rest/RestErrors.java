@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.rest;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.freshet.common.FreshetException;
+import io.freshet.tables.api.TableService.Reply;
+import org.apache.iceberg.exceptions.AlreadyExistsException;
+import org.apache.iceberg.exceptions.BadRequestException;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.exceptions.NamespaceNotEmptyException;
+import org.apache.iceberg.exceptions.NoSuchNamespaceException;
+import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.exceptions.NotFoundException;
+import org.apache.iceberg.exceptions.UnprocessableEntityException;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.rest.responses.ErrorResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Errors as Iceberg's REST protocol tells them: clients make the same exceptions of them again. */
+final class RestErrors {
+    private static final Logger LOG = LoggerFactory.getLogger(RestErrors.class);
+
+    private RestErrors() {}
+
+    static Reply reply(ObjectMapper json, RuntimeException error) {
+        int status = status(error);
+        if (status == 500 && !(error instanceof CommitStateUnknownException)) {
+            LOG.error("A table catalog request failed", error);
+        }
+        ErrorResponse response = ErrorResponse.builder()
+                .responseCode(status)
+                .withType(error.getClass().getSimpleName())
+                .withMessage(String.valueOf(error.getMessage()))
+                .build();
+        try {
+            return new Reply(status, json.writeValueAsString(response));
+        } catch (JsonProcessingException e) {
+            return new Reply(500, "");
+        }
+    }
+
+    /** For a commit, 500 says that it may have been made, 503 that it was not. */
+    private static int status(RuntimeException error) {
+        if (error instanceof NoSuchTableException
+                || error instanceof NoSuchNamespaceException
+                || error instanceof NotFoundException) {
+            return 404;
+        }
+        if (error instanceof AlreadyExistsException
+                || error instanceof NamespaceNotEmptyException
+                || error instanceof CommitFailedException) {
+            return 409;
+        }
+        if (error instanceof BadRequestException
+                || error instanceof ValidationException
+                || error instanceof IllegalArgumentException) {
+            return 400;
+        }
+        if (error instanceof UnprocessableEntityException) {
+            return 422;
+        }
+        if (error instanceof UnsupportedOperationException) {
+            return 406;
+        }
+        return error instanceof FreshetException known ? status(known) : 500;
+    }
+
+    private static int status(FreshetException error) {
+        return switch (error.kind()) {
+            case UNAVAILABLE, THROTTLED -> 503;
+            case MISSING -> 404;
+            case INVALID -> 400;
+            case DENIED -> 403;
+            case FENCED, INDETERMINATE, CORRUPT, INTERNAL -> 500;
+        };
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.rows;
+
+import io.freshet.common.runtime.Turns;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileContent;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.util.DeleteFileSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the rows that position delete files and deletion vectors hide. A position delete file may cover all data files of a partition; it is
+ * read once for all of them, whereas Iceberg's reader opens it for each.
+ */
+public final class DeletedPositions {
+    private final Map<String, DataFile> files = new HashMap<>();
+    private final Map<String, BitSet> deleted = new HashMap<>();
+    private final Turns turns = new Turns();
+
+    // Entries are sorted by data file, so the last lookup usually serves the next entry.
+    private @Nullable DeleteFile lastDeletes;
+    private String lastLocation = "";
+    private long lastRowCount;
+
+    private DeletedPositions() {}
+
+    /** For each task, the rows that are deleted by position. Equality deletes are ignored. */
+    public static Map<FileScanTask, BitSet> of(Table table, Collection<FileScanTask> tasks) {
+        Set<DeleteFile> deletes = DeleteFileSet.create();
+        tasks.forEach(task -> deletes.addAll(task.deletes()));
+        Map<String, BitSet> byLocation =
+                of(table, tasks.stream().map(FileScanTask::file).toList(), deletes);
+        Map<FileScanTask, BitSet> byTask = new IdentityHashMap<>();
+        tasks.forEach(
+                task -> byTask.put(task, byLocation.getOrDefault(task.file().location(), new BitSet())));
+        return byTask;
+    }
+
+    /** The same for committed data files, by the location of the data file. A data file without deleted rows has no entry. */
+    public static Map<String, BitSet> of(Table table, Collection<DataFile> data, Collection<DeleteFile> deletes) {
+        DeletedPositions positions = new DeletedPositions();
+        data.forEach(file -> positions.files.put(file.location(), file));
+        try {
+            StoredPositions.read(
+                    table.io(),
+                    deletes.stream()
+                            .filter(file -> file.content() == FileContent.POSITION_DELETES)
+                            .toList(),
+                    positions::mark);
+        } catch (IOException | UncheckedIOException e) {
+            throw FileRows.unreadable(table, e);
+        }
+        return positions.deleted;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void mark(DeleteFile deletes, String location, long position) {
+        if (deletes != lastDeletes || !location.equals(lastLocation)) {
+            lastDeletes = deletes;
+            lastLocation = location;
+            DataFile data = files.get(location);
+            lastRowCount = data != null && applies(deletes, data) ? data.recordCount() : 0;
+        }
+        if (position >= 0 && position < lastRowCount) {
+            deleted.computeIfAbsent(lastLocation, any -> new BitSet()).set(Math.toIntExact(position));
+        }
+        turns.step();
+    }
+
+    /** The scope of position deletes in Iceberg's specification. Other engines ignore entries outside of it. */
+    private static boolean applies(DeleteFile deletes, DataFile data) {
+        Long committedAt = deletes.dataSequenceNumber();
+        return (committedAt == null || committedAt >= data.dataSequenceNumber())
+                && FilePartition.idOf(deletes).equals(FilePartition.idOf(data));
+    }
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.rows;
+
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Map;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.Table;
+
+/** Finds the deleted rows of many data files together, for all kinds of delete files. The result takes one bit for each row. */
+public final class DeletedRows {
+    private DeletedRows() {}
+
+    /**
+     * The positions of the deleted rows of each task.
+     *
+     * @param tasks whole files, as {@code planFiles} returns them
+     */
+    public static Map<FileScanTask, BitSet> of(Table table, Collection<FileScanTask> tasks) {
+        Map<FileScanTask, BitSet> deleted = DeletedPositions.of(table, tasks);
+        DeletedKeys.addTo(deleted, table, tasks);
+        return deleted;
+    }
+}

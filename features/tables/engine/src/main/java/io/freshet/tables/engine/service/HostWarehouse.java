@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.service;
+
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.ObjectStores;
+import io.freshet.objectstore.StoreAddress;
+import io.freshet.tables.api.ExternalCatalog.Kind;
+import io.freshet.tables.api.TableHost;
+import io.freshet.tables.engine.catalog.OuterCatalog;
+import io.freshet.tables.engine.catalog.QuorumCatalog;
+import io.freshet.tables.engine.catalog.Warehouse;
+import io.freshet.tables.engine.rest.RestCatalog;
+import io.freshet.tables.engine.store.ClientFiles;
+import io.freshet.tables.engine.store.StoreFiles;
+import java.util.Map;
+
+/**
+ * The warehouse that a server's settings name.
+ *
+ * @param clientDefaults what other engines need to reach its files
+ */
+record HostWarehouse(Warehouse warehouse, ObjectStore store, Map<String, String> clientDefaults)
+        implements AutoCloseable {
+    private static final String FOLDER = "/tables";
+
+    static HostWarehouse open(TableHost host) {
+        StoreAddress address = ObjectStores.address(host.warehouse());
+        Map<String, String> clientDefaults = RestCatalog.clientDefaults(host.warehouse(), address);
+        if (!host.storage().equals(host.warehouse())) {
+            clientDefaults.put(
+                    ClientFiles.STORAGE_LOCATION,
+                    ObjectStores.address(host.storage()).location());
+        }
+        clientDefaults.putAll(ClientFiles.walStoreProperties(host.walStores()));
+        // The tables of an external REST catalog may be in other buckets, where the store's key does not apply.
+        if (host.external().filter(outer -> outer.kind() != Kind.jdbc).isEmpty()) {
+            clientDefaults.putAll(RestCatalog.encryptionDefaults(address));
+        }
+        ObjectStore store =
+                ObjectStores.open(host.warehouse(), host.meters(), host.clock(), host.scheduler(), host.randomness());
+        try {
+            StoreFiles files = new StoreFiles(store, address.location(), ClientFiles.reserved(clientDefaults));
+            String location = address.location() + FOLDER;
+            Warehouse warehouse = host.external()
+                    .map(outer -> OuterCatalog.open(outer, files, location, clientDefaults))
+                    .orElseGet(
+                            () -> Warehouse.of(new QuorumCatalog(host.catalog(), files, location, host.randomness())));
+            return new HostWarehouse(warehouse, store, clientDefaults);
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        warehouse.close();
+        store.close();
+    }
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.service;
+
+import io.freshet.tables.api.TableCluster;
+import io.freshet.tables.api.TableEngine;
+import io.freshet.tables.api.TableHost;
+import io.freshet.tables.api.TableService;
+import io.freshet.tables.api.TopicTable;
+import java.util.Map;
+
+/** Makes Iceberg tables. Named in {@code META-INF/services}. */
+public final class IcebergEngine implements TableEngine {
+    @Override
+    public void check(String topic, Map<String, String> settings) {
+        TopicSettings.of(new TopicTable(topic, "", settings));
+    }
+
+    @Override
+    public TableService start(TableHost host, TableCluster cluster, Writing writing, long maintenanceIntervalMs) {
+        return new TablePublishers(host, cluster, writing, maintenanceIntervalMs);
+    }
+}

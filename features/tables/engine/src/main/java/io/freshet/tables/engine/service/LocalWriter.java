@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.service;
+
+import io.freshet.tables.api.IndexAction;
+import io.freshet.tables.api.IndexStatus;
+import io.freshet.tables.api.TableHost;
+import io.freshet.tables.api.TopicTable;
+import io.freshet.tables.engine.CommitListener;
+import io.freshet.tables.engine.PublishSettings;
+import io.freshet.tables.engine.PublisherParts;
+import io.freshet.tables.engine.Tables;
+import io.freshet.tables.engine.catalog.Warehouse;
+import io.freshet.tables.engine.cpu.CpuGovernor;
+import io.freshet.tables.engine.cpu.RoundPacing;
+import io.freshet.tables.engine.index.IndexSummary;
+import io.freshet.tables.engine.index.KeyIndexes;
+import io.freshet.tables.engine.maintenance.Upkeep;
+import io.freshet.tables.engine.rows.WriterMemory;
+import io.freshet.tables.engine.split.WriteResult;
+import io.freshet.tables.engine.split.WriteTask;
+import io.freshet.tables.engine.split.Writers;
+import io.freshet.tables.engine.topic.ConsumerLog;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.iceberg.Table;
+
+/** Writes tables in this process, on the caller's thread. */
+final class LocalWriter implements TableWriter {
+    private static final Upkeep.Limits UPKEEP = new Upkeep.Limits(128L << 20, Duration.ofDays(3));
+
+    private final TableHost host;
+    private final Warehouse warehouse;
+    private final LogPool logs;
+    private final Upkeep upkeep;
+    private final KeyIndexes indexes;
+    private final CpuGovernor governor;
+    private final RoundPacing pacing;
+
+    LocalWriter(TableHost host, Warehouse warehouse) {
+        this.host = host;
+        this.warehouse = warehouse;
+        this.logs = new LogPool(host.clients(), 2 * host.writerSlots());
+        this.governor = new CpuGovernor(host.writerCpuPercent(), host.clock());
+        this.pacing = new RoundPacing(governor, host.clock());
+        this.upkeep = new Upkeep(host.clock(), host.randomness(), UPKEEP);
+        this.indexes = KeyIndexes.in(host.scratch().resolve("keys"), host.clock());
+    }
+
+    @Override
+    public void publish(TopicTable topic, Writers writers, BooleanSupplier isStopped, CommitListener listener) {
+        Duration lag = TopicSettings.of(topic).rows().lag();
+        pacing.run(topic.topic(), lag, isStopped, mustEnd -> publishRound(topic, writers, mustEnd, listener));
+    }
+
+    private void publishRound(TopicTable topic, Writers writers, BooleanSupplier isStopped, CommitListener listener) {
+        Warehouse making = warehouse
+                .forTopic(topic)
+                .makingTablesWhile(
+                        () -> !isStopped.getAsBoolean() && host.isWanted().test(topic));
+        withLog(topic, log -> {
+            Tables.publish(making, log, settings(topic), new PublisherParts(writers, indexes), isStopped, listener);
+            return true;
+        });
+    }
+
+    @Override
+    public WriteResult write(TopicTable topic, WriteTask task, BooleanSupplier mustFinish) {
+        return governor.runBehind(() ->
+                withLog(topic, log -> Tables.write(warehouse.forTopic(topic), log, settings(topic), task, mustFinish)));
+    }
+
+    private PublishSettings settings(TopicTable topic) {
+        PublishSettings settings = TopicSettings.of(topic);
+        return settings.rows().usesBuiltInRegistry() ? settings.withBuiltIn(host.registry()) : settings;
+    }
+
+    private <T> T withLog(TopicTable topic, Function<ConsumerLog, T> work) {
+        WriterMemory.divideAmong(host.writerSlots());
+        ConsumerLog log = logs.take(topic.topic());
+        boolean isIntact = false;
+        try {
+            T result = work.apply(log);
+            isIntact = true;
+            return result;
+        } finally {
+            if (isIntact) {
+                logs.giveBack(log);
+            } else {
+                log.close();
+            }
+        }
+    }
+
+    @Override
+    public void maintain(TopicTable topic) {
+        indexes.cleanUp();
+        WriterMemory.divideAmong(host.writerSlots());
+        governor.runMaintenance(() -> Tables.maintain(
+                warehouse.forTopic(topic), TopicSettings.of(topic).table(), upkeep));
+    }
+
+    @Override
+    public IndexStatus index(TopicTable topic, IndexAction action) {
+        Table table =
+                warehouse.findOwned(TopicSettings.of(topic).table(), topic).orElse(null);
+        if (table == null) {
+            return IndexStatus.unavailable("the table has not been created yet");
+        } else if (action == IndexAction.SCAN) {
+            return governor.runBehind(() -> IndexSummary.ofIndex(indexes, table));
+        }
+        indexes.discard(table);
+        return IndexStatus.DISCARDED;
+    }
+
+    @Override
+    public void close() {
+        logs.close();
+        indexes.close();
+    }
+}

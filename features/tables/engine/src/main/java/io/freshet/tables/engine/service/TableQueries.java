@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.service;
+
+import io.freshet.tables.api.TableProblem;
+import io.freshet.tables.api.TableProblems;
+import io.freshet.tables.api.TableState;
+import io.freshet.tables.api.TopicTable;
+import io.freshet.tables.engine.Tables;
+import io.freshet.tables.engine.catalog.CatalogErrors;
+import io.freshet.tables.engine.catalog.TableName;
+import io.freshet.tables.engine.catalog.Warehouse;
+import io.freshet.tables.engine.commit.CommitStream;
+import io.freshet.tables.engine.commit.PartitionProgress;
+import io.freshet.tables.engine.commit.StreamHead;
+import io.freshet.tables.engine.deadletters.DeadLetters;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+
+/** What tables say about themselves. Calls block; safe for use by many threads. */
+final class TableQueries {
+    private final Warehouse warehouse;
+    private final TableProblems problems;
+
+    TableQueries(Warehouse warehouse, TableProblems problems) {
+        this.warehouse = warehouse;
+        this.problems = problems;
+    }
+
+    Map<Integer, Long> publishedOffsets(TopicTable topic) {
+        Map<Integer, Long> next = new HashMap<>();
+        warehouse
+                .findOwned(TopicSettings.of(topic).table(), topic)
+                .flatMap(table -> new CommitStream(table).peek())
+                .filter(head -> head.topicId().equals(topic.topicId()))
+                .ifPresent(head ->
+                        head.partitions().forEach((partition, progress) -> next.put(partition, progress.next())));
+        return next;
+    }
+
+    /** The state according to the table's metadata alone. A failure is part of the result, so that it does not hide other tables. */
+    TableState state(TopicTable topic) {
+        try {
+            return read(topic);
+        } catch (RuntimeException e) {
+            return unreadable(topic, String.valueOf(CatalogErrors.of(e).getMessage()));
+        }
+    }
+
+    static TableState unreadable(TopicTable topic, String cause) {
+        return TableState.unreadable(
+                topic, "This broker cannot read " + topic.tableName() + ": " + TopicSettings.inSettings(cause));
+    }
+
+    /** Adds what publishers and operators have reported, which needs only the metadata quorum. */
+    List<TableState> withProblems(List<TopicTable> topics, List<TableState> states) {
+        Map<String, TableProblem> reported = problems.all();
+        return IntStream.range(0, topics.size())
+                .mapToObj(i -> problem(topics.get(i), reported)
+                        .map(states.get(i)::with)
+                        .orElse(states.get(i)))
+                .toList();
+    }
+
+    private TableState read(TopicTable topic) {
+        TableName name = TopicSettings.of(topic).table();
+        Optional<Table> table = warehouse.findOwned(name, topic);
+        Optional<StreamHead> head = table.flatMap(found -> new CommitStream(found).peek());
+        long letters = head.map(new DeadLetters(Tables.letters(warehouse, name))::remaining)
+                .orElse(0L);
+        return new TableState(
+                topic.topic(),
+                name.toString(),
+                table.map(Table::location).orElse(""),
+                letters > 0 ? "incomplete" : head.isPresent() ? "published" : "new",
+                letters > 0 ? incomplete(topic, letters) : "",
+                head.map(TableQueries::rows).orElse(0L),
+                table.map(Table::currentSnapshot).map(Snapshot::timestampMillis).orElse(0L));
+    }
+
+    private static String incomplete(TopicTable topic, long letters) {
+        return (letters == 1 ? "1 record is a dead letter" : letters + " records are dead letters")
+                + ". freshet table dlq list shows the reasons, dlq replay retries the records, and dlq discard removes them."
+                + " If the type of a column has changed in their schema, run: "
+                + TableLook.rewriteCommand(topic, TopicSettings.of(topic).rows());
+    }
+
+    private static Optional<TableProblem> problem(TopicTable topic, Map<String, TableProblem> reported) {
+        String byOperator = TopicSettings.pause(topic);
+        return byOperator.isEmpty()
+                ? Optional.ofNullable(reported.get(topic.topicId()))
+                : Optional.of(new TableProblem(
+                        true,
+                        "Paused by an operator " + byOperator + ". To resume, run freshet table resume --topic "
+                                + topic.topic()));
+    }
+
+    private static long rows(StreamHead head) {
+        return head.partitions().values().stream()
+                .mapToLong(PartitionProgress::rows)
+                .sum();
+    }
+}

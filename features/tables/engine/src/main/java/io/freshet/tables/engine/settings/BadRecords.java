@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.settings;
+
+/** What becomes of a record that does not fit into the table. */
+public enum BadRecords {
+    /** Publishing stops there and says why. */
+    halt,
+    /** It is counted and left out. */
+    skip,
+    /** It goes to the table's dead letters. */
+    table
+}

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.store;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Threads.SchedulerThread;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.ObjectStores;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.iceberg.aws.s3.S3FileIO;
+import org.apache.iceberg.io.FileInfo;
+import org.apache.iceberg.io.InputFile;
+import org.apache.iceberg.io.OutputFile;
+import org.apache.iceberg.io.StorageCredential;
+import org.apache.iceberg.io.SupportsPrefixOperations;
+import org.apache.iceberg.io.SupportsStorageCredentials;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Files of tables for a client of their catalog, which hears from it what store they are in. Files elsewhere in S3, and all that the catalog
+ * gives credentials for, are reached by Iceberg's own client. Iceberg makes it by its name, and gives it the catalog's properties.
+ */
+public final class ClientFiles implements SupportsPrefixOperations, SupportsStorageCredentials {
+    /** The property that names the store, as {@code storage.uri} does. */
+    public static final String STORE_URI = "freshet.store.uri";
+
+    /** The property with the location of the cluster's own store, if tables are in another one. */
+    public static final String STORAGE_LOCATION = "freshet.storage.location";
+
+    /** Begins the names of the properties with the locations of the cluster's WAL stores. */
+    private static final String WAL_LOCATION = STORAGE_LOCATION + ".wal.";
+
+    /** Begins the names of properties that hold if the catalog says nothing of them. */
+    public static final String USUAL = "freshet.usual.";
+
+    private static final long serialVersionUID = 1L;
+
+    /** Such as {@code gs://} and {@code abfss://}. */
+    private static final Pattern OTHER_CLOUD =
+            Pattern.compile("(?!s3[an]?:|file:)[a-z][a-z0-9+.-]*://", Pattern.CASE_INSENSITIVE);
+
+    private final Map<String, String> properties = new HashMap<>();
+    private List<StorageCredential> credentials = List.of();
+    private transient ReservedPaths reserved = ReservedPaths.NONE;
+    private transient @Nullable Opened opened;
+    private transient @Nullable S3FileIO elsewhere;
+
+    private record Opened(SchedulerThread scheduler, ObjectStore store, StoreFiles files) {}
+
+    @Override
+    public void initialize(Map<String, String> given) {
+        properties.putAll(given);
+        given.forEach((name, value) -> {
+            if (name.startsWith(USUAL)) {
+                properties.putIfAbsent(name.substring(USUAL.length()), value);
+            }
+        });
+        reserved = reserved(properties);
+    }
+
+    /** The storage engine's directories according to {@code properties}. A separate warehouse has none. */
+    public static ReservedPaths reserved(Map<String, String> properties) {
+        Optional<String> storage = Optional.ofNullable(properties.get(STORAGE_LOCATION))
+                .or(() -> Optional.ofNullable(properties.get(STORE_URI))
+                        .filter(uri -> !uri.isEmpty())
+                        .map(uri -> ObjectStores.address(uri).location()));
+        Stream<String> walStores = properties.keySet().stream()
+                .filter(name -> name.startsWith(WAL_LOCATION))
+                .map(properties::get);
+        return ReservedPaths.of(Stream.concat(storage.stream(), walStores).toList());
+    }
+
+    /** The properties that reserve the directories of these WAL stores, which the broker's credentials can access too. */
+    public static Map<String, String> walStoreProperties(List<String> uris) {
+        Map<String, String> locations = new HashMap<>();
+        uris.forEach(uri -> locations.put(
+                WAL_LOCATION + locations.size(), ObjectStores.address(uri).location()));
+        return locations;
+    }
+
+    @Override
+    public Map<String, String> properties() {
+        return properties;
+    }
+
+    @Override
+    public void setCredentials(List<StorageCredential> given) {
+        credentials = List.copyOf(given);
+    }
+
+    @Override
+    public List<StorageCredential> credentials() {
+        return credentials;
+    }
+
+    private synchronized SupportsPrefixOperations files(String location) {
+        String uri = properties.getOrDefault(STORE_URI, "");
+        boolean isGiven = !credentials.isEmpty()
+                || properties.containsKey("s3.access-key-id")
+                || "true".equals(properties.get("s3.remote-signing-enabled"));
+        boolean isOwn =
+                !uri.isEmpty() && location.startsWith(ObjectStores.address(uri).location() + "/");
+        if (!isOwn && OTHER_CLOUD.matcher(location).lookingAt()) {
+            throw new FreshetException(
+                    ErrorKind.INVALID,
+                    "The catalog stores the table's files at " + location
+                            + ", but Freshet can access table files only through the"
+                            + " S3 API. Use a warehouse of the catalog whose locations begin with s3://");
+        }
+        return location.startsWith("s3") && (isGiven || !isOwn) ? elsewhere() : own();
+    }
+
+    private S3FileIO elsewhere() {
+        S3FileIO known = elsewhere;
+        if (known == null) {
+            Map<String, String> all = new HashMap<>(properties);
+            all.putIfAbsent("http-client.type", "urlconnection");
+            known = new S3FileIO();
+            known.setCredentials(credentials);
+            known.initialize(all);
+            elsewhere = known;
+        }
+        return known;
+    }
+
+    private StoreFiles own() {
+        Opened known = opened;
+        if (known == null) {
+            String uri = properties.getOrDefault(STORE_URI, "");
+            SchedulerThread scheduler = Threads.scheduler("freshet-table-files");
+            ObjectStore store =
+                    ObjectStores.open(uri, new SimpleMeterRegistry(), Clock.system(), scheduler, Randomness.secure());
+            known = new Opened(
+                    scheduler,
+                    store,
+                    new StoreFiles(store, ObjectStores.address(uri).location(), reserved));
+            opened = known;
+        }
+        return known.files;
+    }
+
+    @Override
+    public InputFile newInputFile(String location) {
+        return files(location).newInputFile(reserved.requireReadable(location));
+    }
+
+    @Override
+    public InputFile newInputFile(String location, long length) {
+        return files(location).newInputFile(reserved.requireReadable(location), length);
+    }
+
+    @Override
+    public OutputFile newOutputFile(String location) {
+        return files(location).newOutputFile(reserved.requireOutside(location));
+    }
+
+    @Override
+    public void deleteFile(String location) {
+        files(location).deleteFile(reserved.requireOutside(location));
+    }
+
+    @Override
+    public Iterable<FileInfo> listPrefix(String prefix) {
+        return files(prefix).listPrefix(reserved.requireOutside(TableFiles.withSlash(prefix)));
+    }
+
+    @Override
+    public void deletePrefix(String prefix) {
+        files(prefix).deletePrefix(reserved.requireOutside(TableFiles.withSlash(prefix)));
+    }
+
+    @Override
+    public synchronized void close() {
+        if (opened != null) {
+            opened.store.close();
+            opened.scheduler.close();
+            opened = null;
+        }
+        if (elsewhere != null) {
+            elsewhere.close();
+            elsewhere = null;
+        }
+    }
+}

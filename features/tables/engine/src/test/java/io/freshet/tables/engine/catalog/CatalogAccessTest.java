@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Clock;
+import io.freshet.tables.engine.rows.ColumnFormat;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.exceptions.BadRequestException;
+import org.apache.iceberg.rest.ErrorHandlers;
+import org.apache.iceberg.rest.HTTPClient;
+import org.apache.iceberg.rest.RESTClient;
+import org.apache.iceberg.rest.auth.AuthSession;
+import org.apache.iceberg.rest.responses.ConfigResponse;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tokens for an external REST catalog, and credentials for the files of its tables. */
+class CatalogAccessTest implements Clock {
+    private static final TableName NAME = TableName.parse("topics.orders");
+    private static final String SESSION = "s3.session-token";
+
+    @TempDir
+    Path store;
+
+    private ExternalRestServer server;
+    private long nowMs = 1_000_000;
+
+    @Override
+    public long wallMs() {
+        return nowMs;
+    }
+
+    @Override
+    public long nanoTime() {
+        return nowMs * 1_000_000;
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        server = new ExternalRestServer(CatalogDialect.STANDARD, store);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+    }
+
+    private void expireTokens() {
+        Objects.requireNonNull(server.validTokens).clear();
+    }
+
+    private static Table create(Warehouse warehouse) {
+        return warehouse.openOrCreate(NAME, ColumnFormat.string, ColumnFormat.string);
+    }
+
+    @Test
+    void aBrokerRecoversAfterItsTokenExpiredDuringAnOutageOfTheProvider() {
+        server.requireTokens();
+        server.tokenSeconds = 0;
+        try (Warehouse warehouse = server.open(Map.of())) {
+            Table table = create(warehouse);
+            expireTokens();
+            server.isProviderDown = true;
+            assertThatThrownBy(table::refresh)
+                    .satisfies(e -> assertThat(CatalogErrors.of(e).kind()).isEqualTo(ErrorKind.UNAVAILABLE));
+
+            server.isProviderDown = false;
+            table.updateProperties().set("a", "b").commit();
+            assertThat(warehouse.open(NAME).properties()).containsEntry("a", "b");
+        }
+    }
+
+    @Test
+    void aTokenIsReusedAndRenewedBeforeItExpires() throws IOException {
+        server.requireTokens();
+        server.tokenSeconds = 400;
+        Map<String, String> properties = Map.of("uri", server.uri(), "credential", "id:secret");
+        try (HTTPClient base = HTTPClient.builder(properties).uri(server.uri()).build();
+                ClientCredentials manager = new ClientCredentials(this);
+                AuthSession session = manager.catalogSession(base, properties)) {
+            RESTClient client = base.withAuthSession(session);
+            Runnable request =
+                    () -> client.get("v1/config", ConfigResponse.class, Map.of(), ErrorHandlers.defaultErrorHandler());
+            request.run();
+            nowMs += 299_000;
+            request.run();
+            assertThat(server.validTokens).hasSize(1);
+
+            nowMs += 2_000;
+            server.isProviderDown = true;
+            request.run(); // with the token that is still valid
+
+            nowMs += 20_000;
+            server.isProviderDown = false;
+            expireTokens();
+            request.run();
+            assertThat(server.validTokens).containsExactly("Bearer token-2");
+        }
+    }
+
+    @Test
+    void vendedCredentialsAreRequestedAndRenewed() {
+        AtomicInteger generation = new AtomicInteger(1);
+        server.vending = () -> Map.of(
+                SESSION,
+                "session-" + generation.get(),
+                "s3.session-token-expires-at-ms",
+                Long.toString(nowMs + 3_600_000));
+        try (Warehouse warehouse = server.open(Map.of(), this)) {
+            Table table = create(warehouse);
+            generation.set(2);
+            nowMs += 1_700_000;
+            assertThat(table.io().properties()).containsEntry(SESSION, "session-1");
+            nowMs += 200_000;
+            assertThat(table.io().properties()).containsEntry(SESSION, "session-2");
+        }
+        try (Warehouse warehouse = server.open(Map.of(DelegatedAccess.HEADER, ""))) {
+            assertThat(warehouse.open(NAME).io().properties()).doesNotContainKey(SESSION);
+        }
+    }
+
+    @Test
+    void aCatalogThatCannotVendCredentialsStillWorks() {
+        server.vending = () -> {
+            throw new BadRequestException("No credentials are available");
+        };
+        try (Warehouse warehouse = server.open(Map.of())) {
+            create(warehouse).newAppend().commit();
+            assertThat(warehouse.open(NAME).snapshots()).hasSize(1);
+        }
+    }
+
+    @Test
+    void anUnknownDialectIsRejected() {
+        assertThatThrownBy(() -> server.open(Map.of(CatalogDialect.PROPERTY, "hive")))
+                .isInstanceOf(FreshetException.class)
+                .hasMessageContaining("must be one of standard, glue, s3tables, nessie, databricks");
+    }
+}

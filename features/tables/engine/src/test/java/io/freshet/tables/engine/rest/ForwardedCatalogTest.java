@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.engine.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.freshet.objectstore.ObjectStores;
+import io.freshet.tables.api.TopicTable;
+import io.freshet.tables.engine.catalog.CatalogAddress;
+import io.freshet.tables.engine.catalog.CatalogDialect;
+import io.freshet.tables.engine.catalog.ExternalRestServer;
+import io.freshet.tables.engine.catalog.TableName;
+import io.freshet.tables.engine.catalog.Warehouse;
+import io.freshet.tables.engine.commit.TableTraits;
+import io.freshet.tables.engine.rows.ColumnFormat;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.catalog.TableIdentifier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What clients of {@code /iceberg} learn about the store and about an external catalog behind it. */
+class ForwardedCatalogTest {
+    private static final TableName LINES = TableName.ofTopic("Order-Lines");
+
+    @TempDir
+    Path store;
+
+    @Test
+    void commandsNameCreateAndDropTablesAsTheBrokerDoes() throws IOException {
+        try (ExternalRestServer external = new ExternalRestServer(CatalogDialect.S3TABLES, store);
+                Warehouse broker = external.open(Map.of());
+                TestRestServer listener = TestRestServer.forwarding(store, broker);
+                Warehouse command =
+                        Warehouse.of(new CatalogAddress(listener.node(), Map.of("Authorization", "any"), Map.of()))) {
+            Table table = broker.openOrCreate(LINES, ColumnFormat.raw, ColumnFormat.raw);
+            assertThat(command.open(LINES).uuid()).isEqualTo(table.uuid());
+
+            command.openOrCreate(LINES.deadLetters(), ColumnFormat.raw, ColumnFormat.raw);
+            Warehouse ofTopic = broker.forTopic(new TopicTable("Order-Lines", "id", Map.of()));
+            assertThat(ofTopic.open(LINES.deadLetters()).properties()).containsEntry(TableTraits.REFS, "false");
+
+            assertThat(command.drop(LINES)).isTrue();
+            assertThat(broker.names()).containsExactly(TableName.parse("topics.order_lines__dlq"));
+        }
+    }
+
+    @Test
+    void aTableWithAnAdaptedNameHasTheAclsOfItsTopic() throws IOException {
+        TopicTable topic = new TopicTable("Order-Lines", "id", Map.of());
+        TableIdentifier stored = TableIdentifier.of("topics", "order_lines");
+        try (ExternalRestServer external = new ExternalRestServer(CatalogDialect.S3TABLES, store);
+                Warehouse broker = external.open(Map.of())) {
+            broker.forTopic(topic).openOrCreate(LINES, ColumnFormat.raw, ColumnFormat.raw);
+
+            assertThat(List.of("Order-Lines", "order_lines", "topics.order_lines"))
+                    .filteredOn(allowed -> new TableAuthorization(
+                                    broker, new TestPermissions(List.of(topic), allowed::equals, false))
+                            .isVisible(stored))
+                    .containsExactly("Order-Lines");
+        }
+    }
+
+    @Test
+    void enginesAreToldHowTheStoreIsEncrypted() {
+        assertThat(encryption("")).isEmpty();
+        assertThat(encryption("&encryption=AES256")).isEqualTo(Map.of("s3.sse.type", "s3"));
+        assertThat(encryption("&encryption=aws:kms:dsse")).isEqualTo(Map.of("s3.sse.type", "dsse-kms"));
+        assertThat(encryption("&encryption=aws:kms&kmsKey=alias/kafka"))
+                .isEqualTo(Map.of("s3.sse.type", "kms", "s3.sse.key", "alias/kafka"));
+    }
+
+    private static Map<String, String> encryption(String parameters) {
+        return RestCatalog.encryptionDefaults(ObjectStores.address("s3://bucket?region=us-east-1" + parameters));
+    }
+}

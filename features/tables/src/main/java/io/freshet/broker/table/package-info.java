@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * Topics that are tables too: which of them this broker publishes, and what that needs of the server. The work is done behind {@link
- * io.freshet.common.table.TableEngine}, with libraries that are loaded when the first topic asks for them.
- */
-@NullMarked
-package io.freshet.broker.table;
-
-import org.jspecify.annotations.NullMarked;

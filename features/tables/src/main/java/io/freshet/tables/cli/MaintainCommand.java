@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.cli;
+
+import io.freshet.command.http.HttpLogin;
+import io.freshet.command.output.Printing;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.tables.engine.Tables;
+import io.freshet.tables.engine.catalog.Warehouse;
+import io.freshet.tables.engine.maintenance.Upkeep;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code freshet table maintain}: larger files, a shorter history, nothing left over. */
+@Command(
+        name = "maintain",
+        description = {
+            "Compacts the small data files of a table and removes deleted rows from them, merges manifests, expires"
+                    + " old snapshots (history.expire.* in the table properties), and deletes orphan files.",
+            "Publishing continues during maintenance. Run it about once an hour."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+final class MaintainCommand implements Callable<Integer> {
+    @Mixin
+    Printing print;
+
+    @ArgGroup
+    @Nullable
+    Where where;
+
+    @Mixin
+    HttpLogin login;
+
+    @ArgGroup(multiplicity = "1")
+    WhichTable which;
+
+    @Option(
+            names = "--file-mb",
+            paramLabel = "MB",
+            defaultValue = "128",
+            description = "The target file size (default: ${DEFAULT-VALUE}).")
+    int fileMb;
+
+    @Option(
+            names = "--orphan-hours",
+            paramLabel = "HOURS",
+            defaultValue = "72",
+            description = "Delete files that no snapshot references once they are older than this (default:"
+                    + " ${DEFAULT-VALUE}). Newer files may belong to a commit in progress.")
+    int orphanHours;
+
+    @SuppressWarnings("NullAway.Init")
+    MaintainCommand() {}
+
+    @Override
+    public Integer call() {
+        if (fileMb < 1 || orphanHours < 1) {
+            throw new FreshetException(ErrorKind.INVALID, "--file-mb and --orphan-hours must be at least 1");
+        }
+        Map<String, Upkeep.Done> done;
+        try (Warehouse warehouse = Where.open(where, login)) {
+            done = Tables.maintain(
+                    warehouse, which.name(), new Upkeep.Limits((long) fileMb << 20, Duration.ofHours(orphanHours)));
+        }
+        done.forEach((table, what) -> print.text(
+                "%s: rewrote %d files into %d and %d manifests into %d; %d snapshots expired, %d orphan files deleted",
+                table,
+                what.filesBefore(),
+                what.filesAfter(),
+                what.manifestsBefore(),
+                what.manifestsAfter(),
+                what.snapshotsExpired(),
+                what.orphans()));
+        print.json(done);
+        return 0;
+    }
+}

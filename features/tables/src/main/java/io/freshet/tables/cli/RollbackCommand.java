@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.cli;
+
+import static io.freshet.command.output.TextTable.left;
+import static io.freshet.command.output.TextTable.right;
+
+import io.freshet.command.http.HttpLogin;
+import io.freshet.command.output.Printing;
+import io.freshet.command.output.TextTable;
+import io.freshet.tables.engine.TableSnapshot;
+import io.freshet.tables.engine.Tables;
+import io.freshet.tables.engine.catalog.Warehouse;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code freshet table rollback}: a table as it was, with its offsets. */
+@Command(
+        name = "rollback",
+        description = {
+            "Rolls a table back to an earlier snapshot, including its offsets. Publishing resumes from those offsets,"
+                    + " so all later records are published again.",
+            "Without --snapshot, lists the snapshots, newest first, and changes nothing."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+final class RollbackCommand implements Callable<Integer> {
+
+    @Mixin
+    Printing print;
+
+    @ArgGroup
+    @Nullable
+    Where where;
+
+    @Mixin
+    HttpLogin login;
+
+    @ArgGroup(multiplicity = "1")
+    WhichTable which;
+
+    @Option(names = "--snapshot", paramLabel = "ID", description = "The snapshot to roll back to.")
+    @Nullable
+    Long snapshot;
+
+    @SuppressWarnings("NullAway.Init")
+    RollbackCommand() {}
+
+    @Override
+    public Integer call() {
+        try (Warehouse warehouse = Where.open(where, login)) {
+            if (snapshot == null) {
+                List<TableSnapshot> all = Tables.snapshots(warehouse, which.name());
+                TextTable rows = new TextTable(left("SNAPSHOT"), left("TIME"), right("IN FILES"), left("NEXT OFFSETS"));
+                all.forEach(one -> rows.row(one.id(), one.time(), one.rowsInFiles(), one.nextOffsets()));
+                print.table(rows);
+                print.json(all);
+                return 0;
+            }
+            TableSnapshot now = Tables.rollBack(warehouse, which.name(), snapshot);
+            print.text("Rolled back %s to snapshot %d, next offsets %s", which.name(), now.id(), now.nextOffsets());
+            print.json(now);
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.config;
+
+import io.freshet.broker.FeatureTopicKeys;
+import io.freshet.broker.api.Rights;
+import io.freshet.common.FreshetException;
+import io.freshet.metadata.FreshetVersion;
+import io.freshet.metadata.MetadataNode;
+import io.freshet.schemas.access.AllowedRegistries;
+import io.freshet.tables.api.BrokerPool;
+import io.freshet.tables.api.TableEngine;
+import io.freshet.tables.api.TableKeys;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+
+/** Validates and authorizes the table configurations of topics. */
+public final class TableTopicKeys implements FeatureTopicKeys {
+    /** The broker creates the table and the namespace that these specify. */
+    private static final Set<String> NAME_KEYS = Set.of("table.name", "table.namespace", "automq.table.topic.namespace");
+
+    @Override public ConfigDef definition() { return TableKeys.TOPIC_CONFIG_DEF; }
+
+    @Override public boolean owns(String name) { return TableKeys.isOne(name); }
+
+    @Override public boolean needsAuthorization(String name) { return NAME_KEYS.contains(name); }
+
+    @Override public Optional<String> denial(Change change, Rights rights, MetadataNode metadata) {
+        boolean keepsName = TableKeys.tableName(change.topic(), change.configs()).equals(TableKeys.tableName(change.topic(), change.existing()));
+        return keepsName ? Optional.empty() : new TableNameRights(metadata, rights).denial(change.caller(), change.topic(), change.configs());
+    }
+
+    @Override public void validate(AbstractConfig node, String topic, Map<String, String> configs, Map<String, String> existing) {
+        validateRegistry(AllowedRegistries.of(node), configs, existing);
+        TableKeys.checkUpsertAlias(configs, existing);
+Map<String, String> settings = TableKeys.settings(configs);
+        if (settings.isEmpty()) {
+            return;
+        }
+        TableKeys.checkTypes(settings);
+        try {
+            TableEngine.load().check(topic, settings);
+        } catch (FreshetException e) {
+            throw new InvalidConfigurationException(e.getMessage(), e);
+        }
+    }
+
+        /** An unchanged URL does not block other changes of the topic. It is checked again wherever it is used. */
+    private static void validateRegistry(AllowedRegistries registries, Map<String, String> newConfigs, Map<String, String> existingConfigs) {
+        Map<String, String> settings = TableKeys.settings(newConfigs);
+        String url = settings.getOrDefault(TableKeys.SCHEMA_REGISTRY, "");
+        String existingUrl = TableKeys.settings(existingConfigs).getOrDefault(TableKeys.SCHEMA_REGISTRY, "");
+        if (!url.equals(existingUrl)) {
+            registries.rejection(url).ifPresent(reason -> {
+                throw new InvalidConfigurationException(reason);
+            });
+        }
+        // A client that reads all configurations and writes them back drops the URL, because it is a secret.
+        boolean isUrlDropped = !existingUrl.isBlank()
+                && newConfigs.getOrDefault(TableKeys.SCHEMA_REGISTRY, "").isBlank();
+        if (isUrlDropped && TableKeys.usesBuiltInRegistry(settings)) {
+            throw new InvalidConfigurationException(TableKeys.SCHEMA_REGISTRY
+                    + " cannot be removed while the topic has a format with schemas, because its schema IDs can belong"
+                    + " to other schemas in the built-in registry. To change registries, run freshet schemas import,"
+                    + " and then set " + TableKeys.SCHEMA_REGISTRY + "=" + TableKeys.BUILT_IN_REGISTRY);
+        }
+    }
+
+@Override public void validateLevel(Map<String, String> configs, short level) {
+        try {
+            if (BrokerPool.parse(configs.getOrDefault(TableKeys.BROKERS, "")).hasRanges()) {
+                FreshetVersion.require(level, FreshetVersion.BROKER_RANGES, "A range in " + TableKeys.BROKERS);
+            }
+        } catch (FreshetException e) {
+            throw new InvalidConfigurationException(e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.tables.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.freshet.broker.admin.ConfigChangeValidation;
+import io.freshet.broker.api.Rights;
+import io.freshet.broker.config.Secrets;
+import io.freshet.broker.fake.ControlFixture;
+import io.freshet.broker.fake.MemoryPartitionLogs;
+import io.freshet.metadata.FreshetVersion;
+import io.freshet.protocol.Caller;
+import io.freshet.tables.api.TableKeys;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.ConfigResource.Type;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AlterConfigsRequest;
+import org.apache.kafka.common.requests.AlterConfigsResponse;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class TableTopicKeysTest {
+    private static final ConfigResource TOPIC = new ConfigResource(Type.TOPIC, "events");
+
+    private final ControlFixture broker = new ControlFixture(Map.of());
+
+    @AfterEach void close() { broker.close(); }
+
+    @Test void allKeysThatChooseATableNameNeedAuthorization() {
+        assertThat(List.of("table.name", "table.namespace", "automq.table.topic.namespace")).allMatch(new TableTopicKeys()::needsAuthorization);
+    }
+
+    @Test
+    void passwordsAndUnknownKeysOfATopicAreHidden() {
+        assertThat(Secrets.hideInTopic(
+                        Map.of("table.schema.registry", "x", "unknown", "x", "retention.ms", "1", "wal.lane", "s3")))
+                .isEqualTo(Map.of(
+                        "table.schema.registry",
+                        "[hidden]",
+                        "unknown",
+                        "[hidden]",
+                        "retention.ms",
+                        "1",
+                        "wal.lane",
+                        "s3"));
+    }
+
+    @Test
+    void aRangeOfTableBrokersIsRejectedWhileOldBrokersMayRun() {
+        ConfigChangeValidation validation = ConfigChangeValidation.of(broker.configs.values());
+        Map<String, String> range = Map.of("table.brokers", "100-");
+
+        validation.validateLevel(TOPIC, range, FreshetVersion.BROKER_RANGES);
+        validation.validateLevel(TOPIC, Map.of("table.brokers", "4,5"), FreshetVersion.TABLES);
+        assertThatThrownBy(() -> validation.validateLevel(TOPIC, range, FreshetVersion.TABLES))
+                .isInstanceOf(InvalidConfigurationException.class)
+                .hasMessageContaining("freshet.version=4");
+    }
+
+    @Test
+    void anInvalidUpsertAliasIsRejectedUnlessItIsAlreadyStored() {
+        ConfigChangeValidation validation = ConfigChangeValidation.of(broker.configs.values());
+        String alias = "automq.table.topic.upsert.enable";
+
+        for (String value : List.of("True", "ture", "")) {
+            assertThatThrownBy(() -> validation.validate(TOPIC, Map.of(alias, value), Map.of(alias, "true")))
+                    .isInstanceOf(InvalidConfigurationException.class)
+                    .hasMessageContaining(alias + " must be true or false");
+            TableKeys.checkUpsertAlias(Map.of(alias, value, "segment.ms", "9"), Map.of(alias, value));
+        }
+        TableKeys.checkUpsertAlias(Map.of(alias, "true"), Map.of());
+        TableKeys.checkUpsertAlias(Map.of(alias, "false"), Map.of());
+    }
+
+    @Test
+    void alterConfigsRequiresCreateToChooseATableName() {
+        try (ControlFixture guarded =
+                new ControlFixture(Map.of(), new MemoryPartitionLogs(), null, new WithoutCreate())) {
+            guarded.cluster.createTopic("events", 1);
+            Map.of("table.name", Errors.TOPIC_AUTHORIZATION_FAILED, "segment.ms", Errors.NONE)
+                    .forEach((name, error) -> {
+                        AlterConfigsRequest.Config config =
+                                new AlterConfigsRequest.Config(List.of(new AlterConfigsRequest.ConfigEntry(name, "9")));
+                        AlterConfigsResponse response = guarded.call(
+                                new AlterConfigsRequest.Builder(Map.of(TOPIC, config), false).build((short) 2));
+                        assertThat(response.errorCounts()).containsOnlyKeys(error);
+                    });
+            assertThat(guarded.cluster.image().configs().configMapForResource(TOPIC))
+                    .containsOnlyKeys("segment.ms");
+        }
+    }
+
+    private record WithoutCreate() implements Rights {
+        @Override
+        public boolean allows(Caller caller, AclOperation operation, ResourceType type, String name) {
+            return allowsSome(caller, operation, type);
+        }
+
+        @Override
+        public boolean shows(Caller caller, AclOperation operation, ResourceType type, String name) {
+            return allowsSome(caller, operation, type);
+        }
+
+        @Override
+        public boolean allowsSome(Caller caller, AclOperation operation, ResourceType type) {
+            return operation != AclOperation.CREATE;
+        }
+
+        @Override
+        public int operations(Caller caller, ResourceType type, String name) {
+            return 0;
+        }
+    }
+}

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Binary requests between brokers. */
-@NullMarked
-package io.freshet.broker.zones.calls;
-
-import org.jspecify.annotations.NullMarked;

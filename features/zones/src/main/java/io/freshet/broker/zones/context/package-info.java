@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** What the parts of the zones feature share. */
-@NullMarked
-package io.freshet.broker.zones.context;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Counts the record bytes that cross zones. */
-@NullMarked
-package io.freshet.broker.zones.meter;
-
-import org.jspecify.annotations.NullMarked;

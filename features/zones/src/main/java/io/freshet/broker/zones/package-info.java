@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Serves clients from brokers of their own availability zone. See docs/design/zones.md. */
-@NullMarked
-package io.freshet.broker.zones;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * Zone readers: {@link ZoneReader} serves partitions that other brokers lead, and {@link OwnerService} reports to it where their records
- * are. See docs/design/zone-readers.md.
- */
-@NullMarked
-package io.freshet.broker.zones.read;
-
-import org.jspecify.annotations.NullMarked;

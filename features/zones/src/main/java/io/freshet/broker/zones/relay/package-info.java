@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Carries produce requests from a broker in the client's zone to the partition's owner. See docs/design/zone-relays.md. */
-@NullMarked
-package io.freshet.broker.zones.relay;
-
-import org.jspecify.annotations.NullMarked;

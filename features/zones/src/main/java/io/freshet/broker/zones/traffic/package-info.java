@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Measures the traffic between this broker and clients of other zones. */
-@NullMarked
-package io.freshet.broker.zones.traffic;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.zones.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Latency and cost with S3's latencies and list prices, on virtual time. */
+class RelayPaceTest {
+    private static final double MIB = 1 << 20;
+    private static final int BATCH_BYTES = 4_096;
+    private static final int SECONDS = 10;
+
+    private final RelayWorld world = new RelayWorld(1, 64 << 20);
+    private final RelayConnection connection = new RelayConnection();
+    private final RelayMessage batch = RelayMessage.of(ByteBuffer.allocate(BATCH_BYTES));
+    private final List<Long> latenciesMs = new ArrayList<>();
+
+    RelayPaceTest() {
+        world.store.putMs = size -> (int) (25 + 6 * size / MIB + 15 * world.random.nextExponential());
+        world.store.getMs = size -> (int) (12 + 6 * size / MIB + 8 * world.random.nextExponential());
+        // As long as a response with offsets in the billions.
+        RelayReceiver.Handler owner = message -> CompletableFuture.completedFuture(ByteBuffer.allocate(12));
+        world.startOwner(1, owner);
+        world.startOwner(2, owner);
+    }
+
+    private CompletableFuture<Void> send(int ownerId) {
+        long sentMs = world.wallMs();
+        return world.relay.send(connection, ownerId, batch).thenRun(() -> latenciesMs.add(world.wallMs() - sentMs));
+    }
+
+    private double meanLatencyMs() {
+        return latenciesMs.stream().mapToLong(Long::longValue).average().orElseThrow();
+    }
+
+    /** Two thirds of a broker's 12.5 MiB/s are for other zones. */
+    @Test
+    void meetsTheAimsForLatencyCostAndTraffic() {
+        double perMs = 12.5 * MIB * 2 / 3 / BATCH_BYTES / 1_000;
+        int count = 0;
+        for (int ms = 1; ms <= SECONDS * 1_000; ms++) {
+            for (; count < ms * perMs; count++) {
+                send(1 + count % 2);
+            }
+            world.advance(1);
+        }
+        world.advance(1_000);
+
+        double payload = (double) count * BATCH_BYTES;
+        double costShare = (world.store.puts * 5e-6 + world.store.gets * 0.4e-6) / (payload / 1e9 * 0.02);
+        int headerBytes = 300; // of a call's envelopes and TCP segments
+        double trafficShare = (world.callBytes + (double) world.callCount * headerBytes) / payload;
+        System.out.printf(
+                Locale.ROOT,
+                "Relay: adds %.0f ms, requests cost %.1f%% of the saving, calls are %.2f%% of the payload%n",
+                meanLatencyMs(),
+                100 * costShare,
+                100 * trafficShare);
+        assertThat(latenciesMs).hasSize(count);
+        assertThat(meanLatencyMs()).isLessThan(150);
+        assertThat(costShare).isLessThan(0.25);
+        assertThat(trafficShare).isLessThan(0.005);
+    }
+
+    @Test
+    void producersThatWaitForResponsesDoNotLingerAndTheirObjectsStayAsLarge() {
+        IntStream.range(0, 5).forEach(i -> sendInALoop());
+        world.advance(SECONDS * 1_000);
+
+        assertThat(meanLatencyMs()).isLessThan(90);
+        assertThat(latenciesMs.size() / (double) world.store.puts).isGreaterThan(4.9);
+    }
+
+    private void sendInALoop() {
+        send(1).thenRun(() -> world.schedule(1, this::sendInALoop));
+    }
+
+    @Test
+    void aFullObjectDoesNotLinger() {
+        IntStream.range(0, RelayPacer.FULL_OBJECT_BYTES / BATCH_BYTES).forEach(i -> send(1));
+        assertThat(world.store.puts).isOne();
+    }
+}

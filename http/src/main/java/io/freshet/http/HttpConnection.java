@@ -1,0 +1,395 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.http;
+
+import io.freshet.http.WebGate.Passage;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the requests of one connection, one at a time. A body is read only after the route's gate has admitted the head, and the next request
+ * only after the socket has taken the whole response. Every phase has a timeout. Confined to the listener's event loop.
+ */
+final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+
+    /** For the complete head of a request, from the previous response or the start of the connection. */
+    static final int HEAD_TIMEOUT_SECONDS = 30;
+    /** For each of the gate, the body, the handler and the response. */
+    static final int TIMEOUT_SECONDS = 60;
+    /** After this time, a client that is still sending or receiving yields its memory and its connection to others that need them. */
+    static final int SLOW_SECONDS = 2;
+
+    /** Extends the timeout of a large response. */
+    static final int MIN_BYTES_PER_SECOND = 16 << 10;
+
+    private static final int MAX_LINGER_SECONDS = 10;
+
+    /**
+     * What all connections of a listener share.
+     *
+     * @param probeResponses used for the response to a probe or scraper if {@code responses} is exhausted
+     */
+    record Shared(
+            WebRoutes routes,
+            SiteCheck check,
+            Connections connections,
+            MemoryBudget bodies,
+            MemoryBudget responses,
+            MemoryBudget probeResponses) {}
+
+    private enum Phase {
+        HEAD,
+        GATE,
+        BODY,
+        HANDLER,
+        RESPONSE,
+        /** Input is discarded for a moment: closing with unread input resets the connection, which can destroy the response. */
+        LINGER,
+        CLOSED
+    }
+
+    private final Shared shared;
+    private final RequestDecoder decoder;
+    private final List<Future<?>> timers = new ArrayList<>();
+    private @Nullable ChannelHandlerContext context;
+    private Phase phase = Phase.HEAD;
+    private Incoming head = Incoming.NONE;
+    private @Nullable RequestBody body;
+    /** Sent after a small body has been skipped, which keeps the connection usable. */
+    private @Nullable WebReply deferredRefusal;
+
+    private boolean isRequestComplete;
+    private boolean hasReadInput;
+
+    HttpConnection(Shared shared, RequestDecoder decoder) {
+        this.shared = shared;
+        this.decoder = decoder;
+    }
+
+    /** Closes the connection immediately. An incomplete request gets {@code reply} first, as far as the socket takes it. */
+    void closeWith(WebReply reply) {
+        if (phase == Phase.BODY || (phase == Phase.HEAD && decoder.isInRequest())) {
+            respond(Objects.requireNonNullElse(deferredRefusal, reply));
+        }
+        abort();
+    }
+
+    /** Closes the socket immediately. A regular close would wait for TLS to flush to a client that may not read. */
+    private void abort() {
+        enter(Phase.CLOSED);
+        dropBody();
+        ChannelHandlerContext first = context().pipeline().firstContext();
+        if (first != null) {
+            first.close();
+        }
+    }
+
+    private ChannelHandlerContext context() {
+        return Objects.requireNonNull(context);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+        shared.connections.add(this);
+        awaitHead();
+    }
+
+    private void awaitHead() {
+        after(SLOW_SECONDS, this::markSlow);
+        after(HEAD_TIMEOUT_SECONDS, () -> closeWith(Rejections.SLOW_HEAD));
+    }
+
+    private void markSlow() {
+        shared.connections.markSlow(this);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
+        if (phase != Phase.HEAD && phase != Phase.GATE && phase != Phase.BODY) {
+            return;
+        }
+        if (part.decoderResult().isFailure()) {
+            respond(Rejections.malformed(part.decoderResult().cause()));
+        } else if (part instanceof HttpRequest request) {
+            onHead(request);
+        } else if (part instanceof HttpContent content) {
+            onContent(content);
+        }
+    }
+
+    private void onHead(HttpRequest request) {
+        if (!Incoming.hasKnownFraming(request)) {
+            respond(Rejections.malformed(null));
+            return;
+        }
+        try {
+            head = Incoming.parse(context(), request, shared.routes);
+        } catch (IllegalArgumentException e) {
+            head = Incoming.unparsed(request);
+            respond(Rejections.MALFORMED_URL);
+            return;
+        }
+        if (head.bodyBytes() > head.maxBodyBytes()) {
+            respond(Rejections.bodyTooLarge(head));
+            return;
+        }
+        enter(Phase.GATE);
+        WebRequest asked = head.request();
+        await(this::admit, failure -> new Passage(asked, failure), this::onPassage);
+    }
+
+    private CompletionStage<Passage> admit() {
+        boolean isProbe = head.route().options().isProbe();
+        shared.connections.recordRequest(context().channel(), isProbe);
+        Optional<WebReply> refusal = isProbe ? Optional.empty() : refusal();
+        return refusal.isPresent()
+                ? CompletableFuture.completedFuture(new Passage(head.request(), refusal.get()))
+                : head.route().gate().admit(head.request());
+    }
+
+    private Optional<WebReply> refusal() {
+        return shared.check
+                .refusal(head.request())
+                .or(() -> shared.connections.beginRequest(this) ? Optional.empty() : Optional.of(Rejections.BUSY));
+    }
+
+    private void onPassage(Passage passage) {
+        head = head.admittedAs(passage.request());
+        deferredRefusal = passage.refusal();
+        boolean isChunked = head.bodyBytes() == Incoming.CHUNKED;
+        boolean isBodySkippable = head.bodyBytes() == 0
+                || (!isChunked && !head.expectsContinue() && head.bodyBytes() <= MemoryBudget.EXEMPT_BYTES);
+        if (deferredRefusal != null && !isBodySkippable) {
+            respond(deferredRefusal);
+        } else if (isRequestComplete) {
+            onRequest();
+        } else {
+            readBody(isChunked ? head.maxBodyBytes() : (int) head.bodyBytes());
+        }
+    }
+
+    private void readBody(int maxBytes) {
+        enter(Phase.BODY);
+        if (maxBytes > 0) {
+            Runnable tooSlow = () -> respond(Rejections.SLOW_BODY);
+            after(SLOW_SECONDS, this::markSlow);
+            after(TIMEOUT_SECONDS, tooSlow);
+            if (deferredRefusal == null) {
+                body = new RequestBody(shared.bodies.newShare(head.isAuthenticated(), tooSlow), maxBytes);
+                after(SLOW_SECONDS, body::markSlow);
+            }
+            if (head.expectsContinue()) {
+                context().writeAndFlush(ReplyWriter.continueResponse());
+            }
+        }
+        decoder.resume();
+    }
+
+    private void onContent(HttpContent content) {
+        if (body != null && !body.isWithinLimit(content.content())) {
+            respond(Rejections.bodyTooLarge(head));
+        } else if (body != null && !body.append(content.content())) {
+            respond(Rejections.TOO_MANY_BODIES);
+        } else if (content instanceof LastHttpContent) {
+            isRequestComplete = true;
+            if (phase == Phase.BODY) {
+                onRequest();
+            }
+        }
+    }
+
+    private void onRequest() {
+        if (deferredRefusal != null) {
+            respond(deferredRefusal);
+            return;
+        }
+        // The handler holds the body until it completes, even if the connection is closed before.
+        RequestBody held = body;
+        body = null;
+        WebRequest request = held == null ? head.request() : head.request().withBody(held.finish());
+        enter(Phase.HANDLER);
+        await(() -> head.route().handler().answer(request), failure -> failure, reply -> {
+            if (held != null) {
+                held.release();
+            }
+            respond(reply);
+        });
+    }
+
+    /** Calls {@code next} exactly once, on the event loop, with the result of {@code step} or with what replaces a failure or a timeout. */
+    private <T> void await(Supplier<CompletionStage<T>> step, Function<WebReply, T> failed, Consumer<T> next) {
+        ChannelHandlerContext ctx = context();
+        String operation = head.request().method() + " " + head.route().template();
+        CompletableFuture<T> result = CompletableFuture.completedFuture(null)
+                .thenCompose(ignored -> step.get())
+                .exceptionally(error -> {
+                    LOG.error("HTTP {} failed", operation, error);
+                    return failed.apply(Rejections.INTERNAL_ERROR);
+                });
+        if (result.isDone()) {
+            result.thenAccept(value -> proceed(next, value));
+            return;
+        }
+        Future<?> timeout = ctx.executor()
+                .schedule(() -> result.complete(failed.apply(Rejections.TIMED_OUT)), TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        result.thenAcceptAsync(
+                value -> {
+                    timeout.cancel(false);
+                    proceed(next, value);
+                },
+                ctx.executor());
+    }
+
+    private <T> void proceed(Consumer<T> next, T value) {
+        try {
+            next.accept(value);
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "Failed to respond to an HTTP request for {}", head.route().template(), e);
+            abort();
+        }
+    }
+
+    private void respond(WebReply reply) {
+        dropBody();
+        if (phase == Phase.CLOSED) {
+            return;
+        }
+        boolean wasHandled = phase == Phase.HANDLER;
+        enter(Phase.RESPONSE);
+        shared.connections.endRequest(this);
+        boolean isKeptAlive = head.isKeptAlive() && isRequestComplete && shared.connections.keepAlive(this);
+        FullHttpResponse response = encode(reply, wasHandled, isKeptAlive);
+        Optional<MemoryBudget.Share> share = reserve(response.content().readableBytes());
+        if (share.isEmpty()) {
+            response.release();
+            response = encode(Rejections.tooManyResponses(head), wasHandled, isKeptAlive);
+        }
+        after(SLOW_SECONDS, () -> {
+            share.ifPresent(MemoryBudget.Share::markSlow);
+            markSlow();
+        });
+        after(Math.max(TIMEOUT_SECONDS, response.content().readableBytes() / MIN_BYTES_PER_SECOND), this::abort);
+        context().writeAndFlush(response).addListener(written -> {
+            share.ifPresent(MemoryBudget.Share::release);
+            if (!written.isSuccess()) {
+                abort();
+            } else if (phase == Phase.RESPONSE) {
+                onSent(isKeptAlive);
+            }
+        });
+    }
+
+    private FullHttpResponse encode(WebReply reply, boolean wasHandled, boolean isKeptAlive) {
+        WebReply converted = shared.routes.converted(head.request(), reply);
+        return ReplyWriter.response(head, Rejections.withRetryAfter(converted, head, wasHandled), isKeptAlive);
+    }
+
+    private Optional<MemoryBudget.Share> reserve(int bytes) {
+        return reserve(shared.responses, bytes)
+                .or(() -> head.route().options().isProbe() ? reserve(shared.probeResponses, bytes) : Optional.empty());
+    }
+
+    private Optional<MemoryBudget.Share> reserve(MemoryBudget budget, int bytes) {
+        MemoryBudget.Share share = budget.newShare(head.isAuthenticated(), this::abort);
+        return share.growTo(bytes) ? Optional.of(share) : Optional.empty();
+    }
+
+    private void onSent(boolean isKeptAlive) {
+        if (isKeptAlive) {
+            enter(Phase.HEAD);
+            head = Incoming.NONE;
+            deferredRefusal = null;
+            isRequestComplete = false;
+            awaitHead();
+            decoder.resume();
+        } else if (isRequestComplete) {
+            enter(Phase.CLOSED);
+            context().close();
+        } else {
+            enter(Phase.LINGER);
+            after(SLOW_SECONDS, this::markSlow);
+            after(MAX_LINGER_SECONDS, this::abort);
+            closeWhenSilent();
+            decoder.discardInput();
+            if (!head.isKeptAlive() && context().channel() instanceof DuplexChannel socket) {
+                socket.shutdownOutput(); // such a client may read until the end of the stream
+            }
+        }
+    }
+
+    private void closeWhenSilent() {
+        hasReadInput = false;
+        after(1, () -> {
+            if (hasReadInput) {
+                closeWhenSilent();
+            } else {
+                context().close();
+            }
+        });
+    }
+
+    /** Stops reading; the phases that read resume the decoder. A closed connection stays closed. */
+    private void enter(Phase next) {
+        timers.forEach(timer -> timer.cancel(false));
+        timers.clear();
+        shared.connections.markProgress(this);
+        decoder.pause();
+        if (phase != Phase.CLOSED) {
+            phase = next;
+        }
+    }
+
+    /** Runs {@code action} unless the phase ends before. */
+    private void after(int seconds, Runnable action) {
+        if (phase != Phase.CLOSED) {
+            timers.add(context().executor().schedule(action, seconds, TimeUnit.SECONDS));
+        }
+    }
+
+    private void dropBody() {
+        if (body != null) {
+            body.release();
+            body = null;
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        hasReadInput = true;
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        enter(Phase.CLOSED);
+        dropBody();
+        shared.connections.remove(this);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        LOG.debug("HTTP connection failed", cause);
+        ctx.close();
+    }
+}

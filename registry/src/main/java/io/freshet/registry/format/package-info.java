@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** What the registry needs from a schema format. */
-@NullMarked
-package io.freshet.registry.format;
-
-import org.jspecify.annotations.NullMarked;

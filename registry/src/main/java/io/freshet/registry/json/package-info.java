@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Validation, identity and compatibility of JSON Schema in the registry. */
-@NullMarked
-package io.freshet.registry.json;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** The values of the schema registry's API, its errors and its limits. */
-@NullMarked
-package io.freshet.registry.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Protobuf schemas in the registry, and their compatibility rules. */
-@NullMarked
-package io.freshet.registry.protobuf;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Parses Protobuf schemas into descriptors. */
-@NullMarked
-package io.freshet.schema.protobuf;
-
-import org.jspecify.annotations.NullMarked;

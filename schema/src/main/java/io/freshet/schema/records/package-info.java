@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Decodes and validates records against the schemas of a registry. */
-@NullMarked
-package io.freshet.schema.records;
-
-import org.jspecify.annotations.NullMarked;

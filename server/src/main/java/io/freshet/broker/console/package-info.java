@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * What the web console shows, as JSON under {@code /api}: {@link io.freshet.broker.console.ClusterPages} answers on any node for the whole
- * cluster, and asks each broker for what only that one knows ({@link io.freshet.broker.console.NodeAnswers}). Read-only.
- */
-@NullMarked
-package io.freshet.broker.console;
-
-import org.jspecify.annotations.NullMarked;

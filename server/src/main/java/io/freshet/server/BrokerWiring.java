@@ -1,0 +1,457 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server;
+
+import io.freshet.broker.authentication.HttpMechanisms;
+import io.freshet.broker.authentication.ListenerSecurities;
+import io.freshet.broker.authentication.LoginTokens;
+import io.freshet.broker.authentication.NodePrincipal;
+import io.freshet.broker.authentication.PeerConnections;
+import io.freshet.broker.authentication.ScramUsers;
+import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.feature.BrokerStatus;
+import io.freshet.broker.feature.ClientRouting;
+import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.feature.SharedServices;
+import io.freshet.broker.http.LoginPage;
+import io.freshet.broker.http.TokenEndpoint;
+import io.freshet.broker.lag.GroupLags;
+import io.freshet.broker.load.LoadReporter;
+import io.freshet.broker.membership.AllPartitionsServed;
+import io.freshet.broker.membership.Lease;
+import io.freshet.broker.membership.LeaseExtension;
+import io.freshet.broker.membership.Membership;
+import io.freshet.broker.metrics.QuorumSeries;
+import io.freshet.broker.metrics.RequestTimeSeries;
+import io.freshet.broker.partition.Ownership;
+import io.freshet.broker.partition.Partitions;
+import io.freshet.broker.peers.PeerHealth;
+import io.freshet.broker.peers.QuestionApi;
+import io.freshet.broker.peers.QuestionRouter;
+import io.freshet.broker.quota.ConnectionQuotas;
+import io.freshet.common.runtime.OpenedParts;
+import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Waiting;
+import io.freshet.common.stream.StoreMark;
+import io.freshet.http.ConsoleServer;
+import io.freshet.metadata.MetadataFormat;
+import io.freshet.metadata.MetadataNode;
+import io.freshet.metadata.MetadataNodes;
+import io.freshet.metadata.QuorumNode;
+import io.freshet.metadata.RegistryView;
+import io.freshet.metadata.WalLanes;
+import io.freshet.metadata.mirror.MirrorSettings;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.WalStorePool;
+import io.freshet.protocol.KafkaServer;
+import io.freshet.protocol.ReservedPorts;
+import io.freshet.server.admission.MetadataHome;
+import io.freshet.server.admission.StoreAdmission;
+import io.freshet.server.health.FailoverWarning;
+import io.freshet.server.health.FencingHealth;
+import io.freshet.server.health.LeaseHealth;
+import io.freshet.server.health.QuorumWatch;
+import io.freshet.server.health.StoreReach;
+import io.freshet.server.inspect.BalanceQueries;
+import io.freshet.server.inspect.StoragePages;
+import io.freshet.server.inspect.StorageQueries;
+import io.freshet.server.lifecycle.Early;
+import io.freshet.server.lifecycle.EndOfService;
+import io.freshet.server.lifecycle.LastUpload;
+import io.freshet.server.lifecycle.Readiness;
+import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.quorum.QuorumMetadata;
+import io.freshet.server.quorum.QuorumReads;
+import io.freshet.server.quorum.QuorumWalRegistry;
+import io.freshet.server.wal.BlockWalNotes;
+import io.freshet.server.wal.BlockWalStart;
+import io.freshet.server.wal.LaneNames;
+import io.freshet.server.wal.LaneSettlement;
+import io.freshet.server.wal.WalDevices;
+import io.freshet.storage.StreamStorage;
+import io.freshet.storage.reclaim.MarkingStore;
+import io.freshet.wal.s3.S3Wal;
+import io.freshet.wal.s3.WalStoreOwner;
+import io.freshet.wal.s3.WalStores;
+import io.micrometer.core.instrument.Gauge;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.raft.KRaftConfigs;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the parts of a broker in stages: metadata, storage, partitions, features, clients. Every part is added to {@link OpenedParts},
+ * which closes them in reverse order. Used once, by the thread that starts the server.
+ */
+final class BrokerWiring {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerWiring.class);
+    private static final int MAX_QUEUED_STORAGE_REQUESTS = 64;
+
+    private final ServerConfig config;
+    private final Runtime runtime;
+    private final WalDevices walDevices;
+    private final Readiness readiness;
+    private final EndOfService endOfService;
+    private final OpenedParts opened;
+    private final StorageWiring storageWiring;
+    private final NetworkWiring networkWiring;
+    private final LastUpload lastUpload = new LastUpload();
+
+    /** A broker that serves clients. */
+    record Wired(
+            MetadataNode metadata,
+            ObjectStore store,
+            KafkaServer network,
+            Optional<ConsoleServer> console,
+            Optional<ConsoleServer> registryListener,
+            String origin,
+            long brokerEpoch,
+            Membership membership,
+            LastUpload lastUpload) {}
+
+    /** How clients authenticate. */
+    private record Security(LoginTokens tokens, ScramUsers users, ListenerSecurities listeners) {}
+
+    /** The metadata of the cluster, and the object store that belongs to it. */
+    private record Quorum(
+            MetadataWiring wiring,
+            QuorumNode node,
+            ObjectStore store,
+            StoreMark mark,
+            WalStores walStores,
+            FencingHealth fencing) {}
+
+    /** This broker's registration with the quorum. */
+    private record Registration(long brokerEpoch, Membership membership, ReservedPorts ports, WalLanes lanes) {}
+
+    BrokerWiring(
+            ServerConfig config,
+            Runtime runtime,
+            WalDevices walDevices,
+            Readiness readiness,
+            EndOfService endOfService,
+            OpenedParts opened) {
+        this.config = config;
+        this.runtime = runtime;
+        this.walDevices = walDevices;
+        this.readiness = readiness;
+        this.endOfService = endOfService;
+        this.opened = opened;
+        this.storageWiring = new StorageWiring(config, runtime);
+        this.networkWiring = new NetworkWiring(config, runtime);
+    }
+
+    Wired wire(boolean mayFormat) {
+        MetadataNodes.loadAhead();
+        MetadataHome home = new MetadataHome(config, runtime);
+        home.requireUsable(mayFormat);
+        Early<StorageWiring.OpenedStore> earlyStore = Early.start("freshet-start-store", storageWiring::openStore);
+        opened.add("object store of a failed start", earlyStore);
+        HttpWiring http = HttpWiring.start(config, runtime, readiness, opened);
+        Security security = openSecurity();
+        WalWiring wal = new WalWiring(config, runtime, walDevices);
+        BlockWalStart blockWal = opened.add("WAL of a failed start", new BlockWalStart(config, runtime, walDevices));
+
+        Quorum quorum = loadMetadata(home, earlyStore, mayFormat);
+        http.metrics().add(QuorumSeries.of(quorum.node));
+        Supplier<List<String>> voterProblems = config.quorum().isController()
+                ? QuorumWatch.start(quorum.node, config, runtime, opened)::problems
+                : List::of;
+        authenticate(security, quorum, http);
+        Registration registration = register(quorum, security, blockWal);
+        String bootstrap = networkWiring.bootstrap(registration.ports.byListener());
+        new LoginPage(http.gate(), config.nodeId(), bootstrap).addTo(http.routes());
+        new TokenEndpoint(http.gate()).addTo(http.routes());
+        BlockWalNotes notes = opened.add(
+                "notes on the block WAL",
+                new BlockWalNotes(
+                        quorum.node,
+                        new BlockWalNotes.Registration(config.nodeId(), registration.brokerEpoch, registration.lanes),
+                        config.wal(),
+                        wal::blockWal,
+                        runtime.scheduler()));
+        StreamStorage streams = recoverStorage(quorum, registration, wal, blockWal);
+
+        KafkaWiring kafka = new KafkaWiring(
+                config,
+                runtime,
+                quorum.wiring.brokerConfigs(),
+                registration.membership.lease(),
+                quorum.wiring.rights(),
+                security.tokens);
+        FeatureContext context = openPartitions(quorum, registration, streams, kafka, http);
+        http.gate().connect(context.cluster().peers(), context.endpoints().questions());
+        serveInspection(context, quorum.node, wal, bootstrap);
+        Features features = opened.add("features of a failed start", new Features());
+        features.start(context);
+        kafka.startHousekeeping(context.topics().partitions(), opened);
+
+        KafkaServer network = acceptClients(quorum, registration, kafka, http);
+        LeaseHealth lease = extendLease(
+                quorum, registration.membership.lease(), context.topics().partitions(), wal);
+        PeerHealth peers = new PeerWiring(config, runtime, quorum.node).watch(context, opened);
+        FailoverWarning failover = new FailoverWarning(config, quorum.node);
+        opened.add("features", features).onServing(new BrokerStatus(bootstrap, () -> consoleProblems(peers, lease, wal, quorum.fencing), wal::expressStores, network::clients, quorum.wiring::describeQuorum, failover::text));
+
+        watchForFailures(quorum, registration, wal);
+        StoreReach reach = new StoreReach(quorum.walStores, config, runtime, wal);
+        BooleanSupplier hasLeft =
+                new IsolationWiring(context, reach, registration.membership, network, endOfService).start(opened);
+        Gauge.builder("freshet.membership.isolated", () -> hasLeft.getAsBoolean() ? 1 : 0)
+                .register(runtime.meters());
+        watchLaneChanges(quorum, registration, context.topics().partitions(), notes);
+        failover.logWhenItApplies();
+        http.complete();
+        readiness.ready(() -> {
+            List<String> problems = new ArrayList<>(lease.isServingWithoutQuorum() ? List.of() : voterProblems.get());
+            problems.addAll(hasLeft.getAsBoolean() ? List.of(IsolationWiring.HAS_LEFT) : problems(lease, streams, wal));
+            problems.addAll(quorum.fencing.problems());
+            return problems;
+        });
+        return new Wired(
+                quorum.node,
+                quorum.store,
+                network,
+                http.listener(),
+                http.registryListener(),
+                home.origin(),
+                registration.brokerEpoch,
+                registration.membership,
+                lastUpload);
+    }
+
+    private Security openSecurity() {
+        LoginTokens tokens = new LoginTokens(config.kafka(), runtime.clock());
+        ScramUsers users = new ScramUsers(tokens);
+        ListenerSecurities listeners = opened.add(
+                "listener security",
+                ListenerSecurities.open(runtime.security(), config.clientListeners(), users, runtime.clock()));
+        PeerConnections.to(config.brokerPeers(), runtime.security()).close(); // fails now if it is misconfigured
+        NodePrincipal.warning(config, runtime.security()).ifPresent(LOG::warn);
+        return new Security(tokens, users, listeners);
+    }
+
+    private Quorum loadMetadata(MetadataHome home, Early<StorageWiring.OpenedStore> earlyStore, boolean mayFormat) {
+        MetadataWiring wiring = new MetadataWiring(config, runtime);
+        readiness.phase("checking the object store");
+        StorageWiring.OpenedStore found = opened.add("object store", earlyStore.take());
+        WalStorePool pool = opened.add("WAL stores", storageWiring.openWalStores());
+        StoreAdmission admission = new StoreAdmission(config, runtime, storageWiring, found);
+        Optional<MirrorSettings> mirror = home.prepare(found.store(), admission, mayFormat);
+        readiness.phase("opening the metadata directory");
+        QuorumNode node = wiring.start(mirror, readiness, opened);
+        StoreMark mark = admission.admit(node);
+        long sessionMs = config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
+        long orphanGraceMs = config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS);
+        ObjectStore store = new MarkingStore(found.store(), config.nodeId(), orphanGraceMs, runtime.clock());
+        WalStoreOwner owner = new WalStoreOwner(
+                node.clusterId(), mark.storeId(), () -> node.manifests().wals());
+        WalStores walStores = new WalStores(store, pool::open, owner, sessionMs);
+        return new Quorum(
+                wiring, node, store, mark, walStores, new FencingHealth(config.wal(), found.store(), pool::open));
+    }
+
+    private void authenticate(Security security, Quorum quorum, HttpWiring http) {
+        security.users.follow(() -> quorum.node.image().scram());
+        quorum.node.addListener(security.tokens);
+        http.serve(HttpMechanisms.of(security.listeners, config.clientListeners()), quorum.wiring.rights());
+        quorum.node.addListener(http.gate());
+    }
+
+    private Registration register(Quorum quorum, Security security, BlockWalStart blockWal) {
+        readiness.phase("registering the broker");
+        WalWiring.requireVersion(config.wal(), quorum.node.image());
+        ReservedPorts ports = opened.add("reserved ports", networkWiring.reservePorts(security.listeners));
+        WalLanes lanes = blockWal.claim(quorum.node).in(quorum.mark);
+        long brokerEpoch =
+                quorum.wiring.register(quorum.node, ports.byListener(), lanes).brokerEpoch();
+        Membership membership = opened.add("membership", quorum.wiring.membership(quorum.node));
+        endOfService.watchMembership(membership);
+        membership.start(brokerEpoch);
+        return new Registration(brokerEpoch, membership, ports, lanes);
+    }
+
+    private StreamStorage recoverStorage(
+            Quorum quorum, Registration registration, WalWiring wal, BlockWalStart blockWal) {
+        readiness.phase("recovering the write-ahead log");
+        long brokerEpoch = registration.brokerEpoch;
+        WalStores walStores = withControllersLease(quorum.walStores, registration.membership);
+        TakeoverWiring takeover = new TakeoverWiring(config, runtime, walStores, quorum.node, opened);
+        StreamStorage streams = storageWiring.openStreams(
+                quorum.store,
+                wal.lanes(walStores, blockWal, new QuorumWalRegistry(quorum.node), brokerEpoch, opened),
+                takeover.sealedWals(),
+                new QuorumMetadata(quorum.node),
+                brokerEpoch,
+                opened);
+        takeover.start(brokerEpoch, walDevices, opened);
+        new SweepWiring(config, runtime).start(quorum.walStores, quorum.node, opened);
+        opened.add("last upload", () -> lastUpload.await(streams, registration.membership.lease(), runtime.clock()));
+        return streams;
+    }
+
+    /** Leases are granted by the controller, whose session timeout may exceed the one in this broker's configuration. */
+    private static WalStores withControllersLease(WalStores stores, Membership membership) {
+        long sessionMs = Waiting.on(
+                "The broker's first heartbeat", MetadataWiring.QUORUM_TIMEOUT, membership.sessionTimeoutMs());
+        return new WalStores(
+                stores.main(), stores.opener(), stores.owner(), Math.max(sessionMs, stores.ownerLeaseMs()));
+    }
+
+    private static boolean routesByZone(SharedServices shared, MetadataImage image) {
+        return shared.find(ClientRouting.class).filter(routing -> routing.isEnabled(image)).isPresent();
+    }
+
+    /** Opens the partitions and the Kafka APIs, and returns what features build on. */
+    private FeatureContext openPartitions(
+            Quorum quorum, Registration registration, StreamStorage streams, KafkaWiring kafka, HttpWiring http) {
+        readiness.phase("opening partitions");
+        Partitions partitions = kafka.start(quorum.node, streams, registration.brokerEpoch, quorum.store, opened);
+        GroupLags lags = new MetricsWiring(config, runtime)
+                .start(http.metrics(), quorum.node, kafka, partitions, streams, opened);
+        quorum.wiring.registerQuorumApis(kafka.router());
+        SharedServices shared = new SharedServices();
+        LoadReporter loads = opened.add(
+                "load reports",
+                new LoadReporter(
+                        new Ownership(config.nodeId(), registration.brokerEpoch),
+                        partitions::open,
+                        report -> quorum.node
+                                .controller()
+                                .reportLoads(routesByZone(shared, quorum.node.image()) ? report : report.withoutHomes()),
+                        runtime.clock(),
+                        runtime.scheduler()));
+        runtime.scheduler().schedule(0, loads::reportIfEmpty);
+        QuestionRouter questions = new QuestionRouter();
+        new QuestionApi(questions, quorum.wiring.rights()).register(kafka.router());
+        return new FeatureContext(
+                config,
+                new FeatureContext.Services(
+                        runtime.clock(), runtime.scheduler(), runtime.randomness(), runtime.meters()),
+                quorum.node,
+                new FeatureContext.Storage(quorum.store, quorum.walStores, streams, registration.brokerEpoch),
+                new FeatureContext.Topics(
+                        partitions,
+                        new AllPartitionsServed(registration.membership.lease(), partitions::open, runtime.clock()),
+                        registration.membership.lease()::isHeld,
+                        kafka::configOf,
+                        kafka.traffic(),
+                        lags,
+                        kafka.groupCoordinator(),
+                        kafka.retentionGuards(),
+                        kafka.recordPolicies(),
+                        kafka.topicControllers(),
+                        kafka.produce()::install,
+                        kafka::routeWrites,
+                        kafka::routeFetches,
+                        kafka::useShareStarts),
+                new FeatureContext.Endpoints(
+                        kafka.router(),
+                        quorum.wiring.rights(),
+                        http.routes(),
+                        http.registryRoutes(),
+                        questions,
+                        kafka.clientQuotas()),
+                new PeerWiring(config, runtime, quorum.node).open(questions, opened),
+                shared);
+    }
+
+    private void serveInspection(FeatureContext context, QuorumNode node, WalWiring wal, String bootstrap) {
+        ExecutorService thread = Threads.pool("freshet-storage-pages", 1, MAX_QUEUED_STORAGE_REQUESTS);
+        opened.add("storage inspection", () -> Threads.stop(thread, Duration.ofSeconds(5)));
+        new StorageQueries(
+                        new StorageQueries.Parts(
+                                node,
+                                new QuorumReads(node),
+                                context.topics().partitions()::log,
+                                wal::acknowledgedEndSlot),
+                        () -> storageOverview(node),
+                        thread)
+                .addTo(context.endpoints().http());
+        new BalanceQueries(node, bootstrap).addTo(context.endpoints().http());
+    }
+
+    private StoragePages.Overview storageOverview(QuorumNode node) {
+        try (RegistryView registry = node.registry()) {
+            return new StoragePages.Overview(
+                    MetadataFormat.clusterId(config.metadataDirectory()),
+                    config.nodeId(),
+                    config.storageUri(),
+                    config.kafka().getLong(FreshetKeys.STORAGE_ORPHAN_GRACE_MS),
+                    config.kafka().getLong(FreshetKeys.STORAGE_DELETE_GRACE_MS),
+                    runtime.clock().wallMs(),
+                    registry.revision());
+        }
+    }
+
+    private KafkaServer acceptClients(Quorum quorum, Registration registration, KafkaWiring kafka, HttpWiring http) {
+        Waiting.on("The broker's first heartbeat", MetadataWiring.QUORUM_TIMEOUT, registration.membership.ready());
+        KafkaServer network = opened.add("network", networkWiring.start(registration.ports, kafka.entrance()));
+        http.metrics().add(new RequestTimeSeries(network::requestTimes));
+        ConnectionQuotas.of(
+                        config.kafka(),
+                        config.clientListeners(),
+                        config.brokerPeers(),
+                        quorum.wiring.brokerConfigs().liveValues())
+                .follow(quorum.node, network::limitConnections);
+        return network;
+    }
+
+    private LeaseHealth extendLease(Quorum quorum, Lease lease, Partitions partitions, WalWiring wal) {
+        S3Wal s3 = wal.s3Wal();
+        if (s3 != null && config.wal().runs(WalKeys.S3)) {
+            long maxMs = config.kafka().getLong(FreshetKeys.BROKER_LEASE_EXTENSION_MAX_MS);
+            opened.add(
+                    "lease extension",
+                    LeaseExtension.start(lease, s3::checkFence, maxMs, runtime.clock(), quorum.wiring.heartbeats()));
+        }
+        return new LeaseHealth(lease, partitions::open, QuorumWatch.electionTime(config));
+    }
+
+    private void watchLaneChanges(
+            Quorum quorum, Registration registration, Partitions partitions, BlockWalNotes notes) {
+        var watching = new LaneSettlement(
+                        quorum.node, config.nodeId(), LaneNames.of(config.wal()), partitions::usesOnly, notes::settled)
+                .start(registration.lanes.names(), runtime.scheduler());
+        opened.add("lane settlement", watching::cancel);
+    }
+
+    private void watchForFailures(Quorum quorum, Registration registration, WalWiring wal) {
+        endOfService.watchMetadata(quorum.node.fault());
+        endOfService.watchRegistration(quorum.node, new Ownership(config.nodeId(), registration.brokerEpoch));
+        var watching = endOfService.watchWal(wal::failure, runtime.scheduler());
+        opened.add("WAL monitor", watching::cancel);
+    }
+
+    /** Includes problems that do not affect readiness, because a restart or taking the broker out of service would make them worse. */
+    private List<String> consoleProblems(PeerHealth peers, LeaseHealth lease, WalWiring wal, FencingHealth fencing) {
+        List<String> problems = new ArrayList<>(readiness.notReadyReasons());
+        problems.addAll(runtime.security().problems());
+        problems.addAll(peers.problems());
+        problems.addAll(lease.warnings());
+        problems.addAll(wal.warnings());
+        problems.addAll(fencing.warnings());
+        config.wal().uris().sharedZoneWarning().ifPresent(problems::add);
+        return problems;
+    }
+
+    private List<String> problems(LeaseHealth lease, StreamStorage streams, WalWiring wal) {
+        List<String> problems = new ArrayList<>(lease.problems());
+        if (streams.isOverloaded() && !lease.isServingWithoutQuorum()) {
+            problems.add("uploads lag behind appends: the object store is slow or unreachable");
+        }
+        streams.failedLanes()
+                .forEach((lane, why) -> problems.add("WAL lane " + lane
+                        + " has failed; writes to it are rejected until it recovers: " + why.getMessage()));
+        problems.addAll(wal.problems());
+        return problems;
+    }
+}

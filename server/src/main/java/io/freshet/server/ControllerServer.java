@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server;
+
+import io.freshet.broker.api.Rights;
+import io.freshet.broker.authentication.HttpMechanisms;
+import io.freshet.broker.authentication.NodeSecurity;
+import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.metrics.QuorumSeries;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Clock;
+import io.freshet.common.runtime.OpenedParts;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.Threads;
+import io.freshet.http.HealthSource;
+import io.freshet.metadata.MetadataFormat;
+import io.freshet.metadata.QuorumNode;
+import io.freshet.metadata.mirror.MirrorMode;
+import io.freshet.metadata.mirror.MirrorSettings;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.server.admission.MetadataHome;
+import io.freshet.server.health.QuorumWatch;
+import io.freshet.server.lifecycle.EndOfService;
+import io.freshet.server.lifecycle.Readiness;
+import io.freshet.server.lifecycle.Runtime;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.image.MetadataImage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node that votes, or may be given a vote, and serves no clients: the metadata log, its mirror and the controller listener.
+ * {@link #start} returns when its peers can reach it; a leader may come later.
+ */
+public final class ControllerServer implements NodeServer {
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerServer.class);
+
+    private final ServerConfig config;
+    private final OpenedParts opened = new OpenedParts();
+    private final Readiness readiness;
+    private final EndOfService endOfService;
+    private final QuorumNode node;
+    private boolean closed;
+
+    private ControllerServer(ServerConfig config, Clock clock) {
+        this.config = config;
+        this.readiness = new Readiness(clock);
+        this.endOfService = new EndOfService(reason -> readiness.phase("stopping: " + reason));
+        endOfService.reportTo(readiness.liveness());
+        PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        opened.add("metrics", meters::close);
+        try {
+            Threads.SchedulerThread scheduler = opened.add("scheduler", Threads.scheduler("freshet-scheduler"));
+            readiness.liveness().watchScheduler(scheduler);
+            Runtime runtime = new Runtime(
+                    clock,
+                    scheduler,
+                    Randomness.secure(),
+                    meters,
+                    opened.add("node security", NodeSecurity.of(config, clock, meters)));
+            this.node = wire(runtime);
+        } catch (RuntimeException | Error e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Starts a controller in a formatted directory. Fails with INVALID for a wrong configuration or an unformatted directory,
+     * UNAVAILABLE for a port or disk that cannot be had; then nothing is left running.
+     */
+    public static ControllerServer start(ServerConfig config) {
+        return start(config, Clock.system());
+    }
+
+    static ControllerServer start(ServerConfig config, Clock clock) {
+        return new ControllerServer(config, clock);
+    }
+
+    private QuorumNode wire(Runtime runtime) {
+        HttpWiring http = HttpWiring.start(config, runtime, readiness, opened);
+        http.serve(HttpMechanisms.none(), Rights.ALL);
+        http.complete();
+        MetadataFormat.requireFormatted(config.metadataDirectory());
+        readiness.phase("waiting for the metadata quorum's leader");
+        QuorumNode started = new MetadataWiring(config, runtime).launch(mirror(runtime), readiness.liveness(), opened);
+        QuorumWatch quorum = QuorumWatch.start(started, config, runtime, opened);
+        http.metrics().add(QuorumSeries.of(started));
+        endOfService.watchMetadata(started.fault());
+        started.ready().thenRun(() -> readiness.ready(quorum::problems));
+        return started;
+    }
+
+    /** A controller needs the object store only for the mirror, so it also starts without one. */
+    private Optional<MirrorSettings> mirror(Runtime runtime) {
+        if (!config.values().containsKey(FreshetKeys.STORAGE_URI)) {
+            if (config.metadataMirror() != MirrorMode.OFF) {
+                LOG.warn(
+                        "{} is not set, so the metadata is not mirrored while this controller is the leader. Set it to the brokers' value, or set {}=off",
+                        FreshetKeys.STORAGE_URI,
+                        FreshetKeys.METADATA_MIRROR);
+            }
+            return Optional.empty();
+        }
+        ObjectStore store;
+        try {
+            store = new StorageWiring(config, runtime).openUnchecked();
+        } catch (FreshetException e) {
+            LOG.warn("The metadata is not mirrored while this controller is the leader: {}", e.getMessage());
+            return Optional.empty();
+        }
+        opened.add("object store", store::close);
+        return Optional.of(new MetadataHome(config, runtime).standBy(store));
+    }
+
+    HealthSource health() {
+        return readiness;
+    }
+
+    /** This node's part of the quorum. */
+    QuorumNode node() {
+        return node;
+    }
+
+    @Override
+    public MetadataImage image() {
+        return node.image();
+    }
+
+    @Override
+    public String describe() {
+        return "controller " + config.nodeId() + " of cluster " + node.clusterId() + " on "
+                + config.advertisedControllerHost() + ":" + config.quorum().advertisedPort();
+    }
+
+    @Override
+    public CompletableFuture<FreshetException> failure() {
+        return endOfService.failure();
+    }
+
+    @Override
+    public synchronized void close() {
+        if (!closed) {
+            closed = true;
+            if (!endOfService.failure().isDone()) {
+                readiness.phase("stopping");
+            }
+            opened.close();
+        }
+    }
+}

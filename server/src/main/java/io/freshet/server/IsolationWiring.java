@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server;
+
+import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.membership.Membership;
+import io.freshet.broker.peers.Peers;
+import io.freshet.broker.peers.Question;
+import io.freshet.common.runtime.OpenedParts;
+import io.freshet.common.runtime.Threads;
+import io.freshet.protocol.KafkaServer;
+import io.freshet.server.health.StoreIsolation;
+import io.freshet.server.health.StoreReach;
+import io.freshet.server.health.WriteProbe;
+import io.freshet.server.lifecycle.EndOfService;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects {@link StoreIsolation} to a running broker. A handover needs an upload, so the broker instead lets its session expire, and the others
+ * seal its S3 WAL as after a crash. The rest of the node keeps running meanwhile, because it may be a voter.
+ */
+record IsolationWiring(
+        FeatureContext context, StoreReach reach, Membership membership, KafkaServer network, EndOfService endOfService)
+        implements StoreIsolation.Broker {
+    static final String HAS_LEFT =
+            "this broker released its partitions because it cannot reach the object store; it rejoins when the store has been reachable for "
+                    + FreshetKeys.STORAGE_ISOLATION_TIMEOUT_MS;
+
+    private static final Logger LOG = LoggerFactory.getLogger(IsolationWiring.class);
+    private static final String QUESTION = "reaches-store";
+    private static final String WAL_QUESTION = "reaches-wal-stores";
+
+    /** The WAL stores that a broker can write to, provided that it can write to the object store too. */
+    record WalStoresReached(List<String> locations) {}
+
+    /** Returns a check of whether the broker has given up its partitions. */
+    BooleanSupplier start(OpenedParts opened) {
+        context.endpoints().questions().add(QUESTION, question -> reach.probe().thenApply(Object.class::cast));
+        context.endpoints()
+                .questions()
+                .add(
+                        WAL_QUESTION,
+                        question -> reach.probe()
+                                .thenApply(isReached -> new WalStoresReached(isReached ? walLocations() : List.of())));
+        long timeoutMs = context.config().kafka().getLong(FreshetKeys.STORAGE_ISOLATION_TIMEOUT_MS);
+        if (timeoutMs < 0) {
+            return () -> false;
+        }
+        StoreIsolation isolation = new StoreIsolation(
+                this, timeoutMs, context.services().clock(), context.services().scheduler());
+        return opened.add("object store watch", isolation)::hasLeft;
+    }
+
+    @Override
+    public StoreIsolation.Traffic traffic() {
+        return reach.traffic();
+    }
+
+    @Override
+    public boolean canFailOver() {
+        return !others().isEmpty()
+                && !context.config().wal().runs(WalKeys.BLOCK)
+                && context.metadata()
+                        .manifests()
+                        .member(context.config().nodeId())
+                        .filter(member -> !member.lanes().mayHoldBlock())
+                        .isPresent();
+    }
+
+    private List<Integer> others() {
+        return context.metadata().image().cluster().brokers().values().stream()
+                .filter(broker -> !broker.fenced() && !broker.inControlledShutdown())
+                .map(BrokerRegistration::id)
+                .filter(id -> id != context.config().nodeId())
+                .toList();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> reachesStore() {
+        return reach.probe();
+    }
+
+    /** A broker that does not respond, or whose version does not know the question, counts as not reaching the store. */
+    @Override
+    public CompletableFuture<Boolean> anotherReachesStore() {
+        return WriteProbe.atLeast(1, others().stream().map(this::ask).toList());
+    }
+
+    /** Only a broker that can write to the same WAL stores could take over. */
+    private CompletableFuture<Boolean> ask(int brokerId) {
+        List<String> own = walLocations();
+        Peers peers = context.cluster().peers();
+        return own.isEmpty()
+                ? peers.ask(brokerId, Question.about(QUESTION), Boolean.class)
+                : peers.ask(brokerId, Question.about(WAL_QUESTION), WalStoresReached.class)
+                        .thenApply(reached -> reached.locations().containsAll(own));
+    }
+
+    private List<String> walLocations() {
+        return StoreReach.walLocations(context.config().wal());
+    }
+
+    @Override
+    public void leave() {
+        LOG.error(
+                "Broker {} cannot reach the object store or its WAL stores, but other brokers can. Ending its session so that they take over its"
+                        + " partitions; it rejoins automatically. Check this node's network and credentials",
+                context.config().nodeId());
+        endOfService.suspend();
+        membership.close();
+        // Clients whose requests wait for the store look up the new leaders as soon as their connections close.
+        Threads.newThread("freshet-close-listeners", network::close).start();
+    }
+
+    @Override
+    public void rejoin() {
+        endOfService.resume("The object store is reachable again; the broker will re-register");
+    }
+}

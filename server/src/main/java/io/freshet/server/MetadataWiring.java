@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server;
+
+import io.freshet.broker.admin.BrokerConfigs;
+import io.freshet.broker.admin.ConfigChangeValidation;
+import io.freshet.broker.api.ApiRouter;
+import io.freshet.broker.api.Rights;
+import io.freshet.broker.authentication.ListenerSecurities;
+import io.freshet.broker.authentication.PeerConnections;
+import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.KafkaSettings;
+import io.freshet.broker.config.QuorumSettings;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.controller.LeaderForward;
+import io.freshet.broker.controller.QuorumApis;
+import io.freshet.broker.membership.Membership;
+import io.freshet.broker.membership.MembershipConfig;
+import io.freshet.common.runtime.OpenedParts;
+import io.freshet.common.runtime.Randomness;
+import io.freshet.common.runtime.Scheduler;
+import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Waiting;
+import io.freshet.metadata.ClusterController.BrokerSpec;
+import io.freshet.metadata.ClusterController.ControllerSpec;
+import io.freshet.metadata.ClusterController.Endpoint;
+import io.freshet.metadata.ClusterController.RegisteredBroker;
+import io.freshet.metadata.FreshetVersion;
+import io.freshet.metadata.MetadataNode;
+import io.freshet.metadata.MetadataNodeConfig;
+import io.freshet.metadata.MetadataNodes;
+import io.freshet.metadata.QuorumLink;
+import io.freshet.metadata.QuorumNode;
+import io.freshet.metadata.WalLanes;
+import io.freshet.metadata.follow.ManifestFollower;
+import io.freshet.metadata.log.PeerRequests;
+import io.freshet.metadata.log.PeerSockets;
+import io.freshet.metadata.mirror.MirrorSettings;
+import io.freshet.metadata.remote.CommandRouting;
+import io.freshet.metadata.remote.EnvelopeChannel;
+import io.freshet.metadata.remote.EnvelopeSettings;
+import io.freshet.server.health.SocketProbes;
+import io.freshet.server.lifecycle.Liveness;
+import io.freshet.server.lifecycle.Readiness;
+import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.quorum.ControllerListener;
+import io.freshet.server.quorum.ControllerRegistering;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.network.ChannelBuilder;
+import org.apache.kafka.image.ConfigurationsImage;
+import org.apache.kafka.raft.KRaftConfigs;
+import org.apache.kafka.raft.MetadataLogConfig;
+import org.apache.kafka.raft.NetworkChannel;
+import org.jspecify.annotations.Nullable;
+
+/** Starts this node's part of the quorum, and registers its broker. */
+public final class MetadataWiring {
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
+
+    /** A node that waits is what the others may lack for a majority; ending it would help nobody. */
+    static final Duration QUORUM_TIMEOUT = Duration.ofMinutes(10);
+
+    /** Each takes 20 s when the quorum has no leader. */
+    private static final int REGISTRATION_TRIES = 30;
+
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ServerConfig config;
+    private final QuorumSettings quorum;
+    private final Runtime runtime;
+    private final AtomicReference<ConfigurationsImage> configurations =
+            new AtomicReference<>(ConfigurationsImage.EMPTY);
+    private final BrokerConfigs brokerConfigs;
+    private final RightsWiring rights;
+    private @Nullable LeaderForward leader;
+    private @Nullable Scheduler heartbeats;
+
+    public MetadataWiring(ServerConfig config, Runtime runtime) {
+        this.config = config;
+        this.quorum = config.quorum();
+        this.runtime = runtime;
+        this.rights = new RightsWiring(config, runtime);
+        this.brokerConfigs = new BrokerConfigs(
+                config.nodeId(),
+                KafkaSettings.DEFINITION,
+                config.kafka(),
+                configurations::get,
+                runtime.security()::reload);
+    }
+
+    /** This broker's configuration with what the quorum adds to it. */
+    BrokerConfigs brokerConfigs() {
+        return brokerConfigs;
+    }
+
+    /** What callers may do on any listener of this node. */
+    Rights rights() {
+        return rights.rights();
+    }
+
+    /**
+     * Starts the node and waits until there is a leader and this node has what was committed then; the store of {@code mirror}
+     * outlives it.
+     */
+    public QuorumNode start(Optional<MirrorSettings> mirror, Readiness readiness, OpenedParts opened) {
+        QuorumNode node = launch(mirror, readiness.liveness(), opened);
+        readiness.phase("waiting for the metadata quorum's leader, and replaying the metadata log");
+        Waiting.whileProgressing("the connection to the metadata quorum", QUORUM_TIMEOUT, node::progress, node.ready());
+        Waiting.on("the initial load of the ACLs", READY_TIMEOUT, rights.loaded());
+        return node;
+    }
+
+    /** Starts the node, and its controller listener if it has one; does not wait for a leader. */
+    QuorumNode launch(Optional<MirrorSettings> mirror, Liveness liveness, OpenedParts opened) {
+        Threads.SchedulerThread timers = opened.add("heartbeat scheduler", Threads.scheduler("freshet-heartbeat"));
+        liveness.watchScheduler("the heartbeat thread", timers);
+        heartbeats = timers;
+        Optional<ControllerListener> listener =
+                quorum.listeners().isEmpty() ? Optional.empty() : Optional.of(bindListener(opened));
+        Optional<PeerRequests> peers = isAlone()
+                ? Optional.empty()
+                : Optional.of(opened.add(
+                        "peer client",
+                        PeerRequests.open(controllers(), "peer-client-" + config.nodeId(), 1, runtime.clock())));
+        QuorumNode node = opened.add(
+                "metadata",
+                liveness.whileProgressing(
+                        "opening the metadata directory",
+                        Liveness.METADATA_LIMIT,
+                        Liveness.cpuTimeOfThisThread(),
+                        () -> open(mirror)));
+        liveness.watchMetadata(node);
+        rights.follow(node);
+        LeaderForward forward = new LeaderForward(node, config.nodeId(), peers);
+        leader = forward;
+        node.addListener((delta, image) -> configurations.set(image.configs()));
+        listener.ifPresent(bound -> bound.serve(node, brokerConfigs, forward, rights.rights()));
+        if (quorum.isController()) {
+            opened.add("controller registration", registering(node)).tell();
+            if (config.kafka().getBoolean(FreshetKeys.BROKER_SESSION_REVOCATION_ENABLE)) {
+                SocketProbes probes = new SocketProbes(
+                        config.kafka().interBrokerListenerName().value());
+                node.revokeSessions(opened.add("broker probes", probes)::of);
+            }
+        }
+        opened.add(
+                "metadata mirror",
+                () -> Waiting.on("the final write of the metadata mirror", FLUSH_TIMEOUT, node.flushMirror()));
+        return node;
+    }
+
+    private ControllerListener bindListener(OpenedParts opened) {
+        ListenerSecurities securities = opened.add(
+                "controller listener security",
+                ListenerSecurities.open(runtime.security(), quorum.listeners(), null, runtime.clock()));
+        return opened.add("controller listener", ControllerListener.bind(config, securities, runtime));
+    }
+
+    private ControllerRegistering registering(QuorumNode node) {
+        List<Endpoint> endpoints = config.advertisedControllerListeners().stream()
+                .map(listener -> new Endpoint(
+                        listener.listener(), listener.securityProtocol().name, listener.host(), listener.port()))
+                .toList();
+        ControllerSpec spec = new ControllerSpec(
+                config.nodeId(), incarnation(runtime.randomness()), endpoints, FreshetVersion.SUPPORTED);
+        return new ControllerRegistering(node.controller(), spec, runtime.scheduler());
+    }
+
+    /** Whether this node has no way to others. */
+    private boolean isAlone() {
+        return quorum.isController() && quorum.listeners().isEmpty();
+    }
+
+    /** What the quorum's leader says of it, once the node is launched. */
+    CompletableFuture<DescribeQuorumResponseData> describeQuorum() {
+        return Objects.requireNonNull(leader, "the metadata node is not started")
+                .describe();
+    }
+
+    /** Adds what operators ask of the quorum to the router of a started node's clients. */
+    void registerQuorumApis(ApiRouter router) {
+        new QuorumApis(Objects.requireNonNull(leader, "the metadata node is not started")).register(router);
+    }
+
+    private QuorumNode open(Optional<MirrorSettings> mirror) {
+        MetadataNodeConfig settings = settings();
+        if (isAlone()) {
+            return MetadataNodes.start(settings, mirror, runtime.clock(), runtime.randomness(), runtime.meters());
+        }
+        NetworkChannel channel = PeerSockets.open(
+                quorum.listenerName(), controllers(), config.nodeId(), quorum.logOverrides(), runtime.clock());
+        Map<String, InetSocketAddress> own = new HashMap<>();
+        config.advertisedControllerListeners()
+                .forEach(
+                        told -> own.put(told.listener(), InetSocketAddress.createUnresolved(told.host(), told.port())));
+        QuorumLink link = new QuorumLink(quorum.bootstrapServers(), channel, Optional.of(commands()), own);
+        if (quorum.isController()) {
+            return MetadataNodes.start(settings, link, mirror, runtime.clock(), runtime.randomness(), runtime.meters());
+        }
+        return MetadataNodes.follow(
+                settings,
+                link,
+                ManifestFollower.Settings.DEFAULT,
+                runtime.clock(),
+                runtime.randomness(),
+                runtime.meters());
+    }
+
+    /** Makes connections to the controllers' listener. */
+    private ChannelBuilder controllers() {
+        return PeerConnections.to(config.controllerPeers(), runtime.security());
+    }
+
+    private CommandRouting commands() {
+        EnvelopeSettings connections = EnvelopeSettings.of(config.nodeId(), this::controllers);
+        return new CommandRouting(
+                new EnvelopeChannel(connections, runtime.clock()),
+                runtime.clock(),
+                runtime.scheduler(),
+                runtime.randomness(),
+                runtime.meters(),
+                CommandRouting.Limits.DEFAULT,
+                new CommandRouting.Urgent(
+                        new EnvelopeChannel(connections, runtime.clock(), "freshet-heartbeat-network"), heartbeats()));
+    }
+
+    /** Runs the timers of heartbeats and of the lease, and nothing else. */
+    Scheduler heartbeats() {
+        return Objects.requireNonNull(heartbeats, "the metadata node is not started");
+    }
+
+    private MetadataNodeConfig settings() {
+        ConfigChangeValidation validation = ConfigChangeValidation.of(config.kafka());
+        Map<String, Object> staticConfig = new HashMap<>();
+        Set<String> given =
+                config.kafka().originals().keySet(); // creators of topics are told which values are defaults
+        config.kafka().nonInternalValues().forEach((key, value) -> {
+            if (value != null && given.contains(key)) {
+                staticConfig.put(key, value);
+            }
+        });
+        return new MetadataNodeConfig(
+                config.metadataDirectory(),
+                config.nodeId(),
+                config.advertisedControllerHost(),
+                quorum.advertisedPort(),
+                config.kafka().numPartitions(),
+                (short) config.kafka().defaultReplicationFactor(),
+                config.kafka().getLong(MetadataLogConfig.METADATA_SNAPSHOT_MAX_NEW_RECORD_BYTES_CONFIG),
+                validation,
+                BrokerConfigs.schema(KafkaSettings.DEFINITION),
+                staticConfig,
+                quorum.logOverrides(),
+                config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG));
+    }
+
+    /** Registers this process as the broker and waits until its image says so. */
+    RegisteredBroker register(QuorumNode node, Map<String, Integer> boundPorts, WalLanes lanes) {
+        List<Endpoint> endpoints = config.advertisedListeners(boundPorts).stream()
+                .map(endpoint -> new Endpoint(
+                        endpoint.listener(), endpoint.securityProtocol().name, endpoint.host(), endpoint.port()))
+                .toList();
+        BrokerSpec spec = new BrokerSpec(
+                config.nodeId(),
+                incarnation(runtime.randomness()),
+                endpoints,
+                config.kafka().rack().orElse(null),
+                lanes);
+        RegisteredBroker registered = Waiting.onTries(
+                "the broker registration",
+                REGISTRATION_TRIES,
+                READY_TIMEOUT,
+                () -> node.controller().registerBroker(spec));
+        Waiting.whileProgressing(
+                "the catch-up of the broker's metadata",
+                READY_TIMEOUT,
+                node::progress,
+                node.awaitOffset(registered.offset()));
+        return registered;
+    }
+
+    /** What keeps this broker's session alive; not started yet. */
+    Membership membership(MetadataNode node) {
+        int intervalMs = config.kafka().getInt(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG);
+        int sessionMs = config.kafka().getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
+        return new Membership(
+                new MembershipConfig(config.nodeId(), intervalMs, Math.max(intervalMs, sessionMs / 3)),
+                heartbeat -> node.controller().heartbeat(heartbeat),
+                () -> node.image().provenance().lastContainedOffset(),
+                runtime.clock(),
+                heartbeats(),
+                runtime.meters());
+    }
+
+    private static Uuid incarnation(Randomness randomness) {
+        UUID random = randomness.nextUuid();
+        return new Uuid(random.getMostSignificantBits(), random.getLeastSignificantBits());
+    }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server;
+
+import io.freshet.broker.authentication.PeerConnections;
+import io.freshet.broker.config.PeerListener;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.lag.GroupLags;
+import io.freshet.broker.metrics.GroupSeries;
+import io.freshet.broker.metrics.MetricsPages;
+import io.freshet.broker.metrics.PartitionSeries;
+import io.freshet.broker.metrics.TelemetrySeries;
+import io.freshet.broker.metrics.TopicSeries;
+import io.freshet.broker.partition.Partitions;
+import io.freshet.common.runtime.OpenedParts;
+import io.freshet.common.runtime.Threads;
+import io.freshet.metadata.MetadataNode;
+import io.freshet.metadata.log.PeerRequests;
+import io.freshet.server.lifecycle.Runtime;
+import io.freshet.storage.StreamStorage;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+
+/** Adds to the pages of metrics what a broker knows of topics, partitions and groups. */
+record MetricsWiring(ServerConfig config, Runtime runtime) {
+    private static final int QUESTIONS_IN_FLIGHT = 16;
+    private static final int WAITING = 1024;
+
+    /** @return how far the groups that this broker coordinates are behind */
+    GroupLags start(
+            MetricsPages pages,
+            MetadataNode metadata,
+            KafkaWiring kafka,
+            Partitions partitions,
+            StreamStorage streams,
+            OpenedParts opened) {
+        pages.add(new TopicSeries(kafka.traffic()));
+        pages.add(new TelemetrySeries(kafka.clientPushes()));
+        pages.add(new PartitionSeries(
+                config.nodeId(),
+                metadata,
+                partitions::open,
+                () -> streams.failedLanes().size()));
+        PeerListener listener = config.brokerPeers();
+        LatePeers peers = opened.add(
+                "broker query client",
+                new LatePeers(() -> PeerRequests.open(
+                        PeerConnections.to(listener, runtime.security()),
+                        "lag-of-groups-" + config.nodeId(),
+                        QUESTIONS_IN_FLIGHT,
+                        runtime.clock())));
+        ExecutorService thread = Threads.pool("freshet-group-lag", 1, WAITING);
+        opened.add("group lag thread", () -> Threads.stop(thread, Duration.ofSeconds(5)));
+        GroupLags lags = new GroupLags(
+                kafka.groupCoordinator(),
+                new GroupLags.Sources(
+                        config.nodeId(),
+                        listener.name(),
+                        metadata,
+                        partitions,
+                        peers,
+                        topic -> kafka.configOf(topic).compact,
+                        thread),
+                runtime.clock());
+        pages.add(new GroupSeries(lags, metadata.clusterId()), lags::ask);
+        return lags;
+    }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server;
+
+import io.freshet.broker.authentication.ListenerSecurities;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.common.FreshetException;
+import io.freshet.protocol.EnabledApis;
+import io.freshet.protocol.KafkaServer;
+import io.freshet.protocol.KafkaServerConfig;
+import io.freshet.protocol.KafkaServers;
+import io.freshet.protocol.Listener;
+import io.freshet.protocol.RequestHandler;
+import io.freshet.protocol.ReservedPorts;
+import io.freshet.server.lifecycle.Runtime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.network.SocketServerConfigs;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The Kafka listeners of a broker. Their ports are reserved for the registration, and opened when the broker can serve. */
+record NetworkWiring(ServerConfig config, Runtime runtime) {
+    private static final Logger LOG = LoggerFactory.getLogger(NetworkWiring.class);
+
+    ReservedPorts reservePorts(ListenerSecurities securities) {
+        return ReservedPorts.of(config.clientListeners().stream()
+                .map(endpoint -> new Listener(
+                        endpoint.listener(),
+                        endpoint.host() == null || endpoint.host().isEmpty() ? "0.0.0.0" : endpoint.host(),
+                        endpoint.port(),
+                        securities.of(endpoint.listener())))
+                .toList());
+    }
+
+    KafkaServer start(ReservedPorts ports, RequestHandler apis) {
+        KafkaServerConfig settings = settings(config, withSecondPorts(ports.release(), config.secondPorts()));
+        return KafkaServers.start(settings, apis, EnabledApis.stableWithEnvelopes(), runtime.meters(), runtime.clock());
+    }
+
+    /** A second port may be unavailable, such as the privileged port of a load balancer. The first one comes last, so it is reported. */
+    static List<Listener> withSecondPorts(List<Listener> listeners, Map<String, Integer> secondPorts) {
+        List<Listener> all = new ArrayList<>();
+        for (Listener listener : listeners) {
+            Integer port = secondPorts.get(listener.name());
+            if (port != null) {
+                Listener second = new Listener(listener.name(), listener.host(), port, listener.security());
+                try {
+                    all.addAll(ReservedPorts.of(List.of(second)).release());
+                } catch (FreshetException e) {
+                    LOG.warn(
+                            "{}. Clients can connect only if that port is forwarded to port {}",
+                            e.getMessage(),
+                            listener.port());
+                }
+            }
+            all.add(listener);
+        }
+        return all;
+    }
+
+    static KafkaServerConfig settings(ServerConfig config, List<Listener> listeners) {
+        KafkaServerConfig defaults = KafkaServerConfig.defaults(listeners);
+        var kafka = config.kafka();
+        return defaults.withLimits(defaults.limits()
+                        .withMaxFrameBytes(kafka.socketRequestMaxBytes())
+                        .withMaxConnections(kafka.maxConnections(), kafka.maxConnectionsPerIp())
+                        .withIdleMs(config.connectionsMaxIdleMs()))
+                .withSockets(defaults.sockets()
+                        .withBacklog(kafka.getInt(SocketServerConfigs.SOCKET_LISTEN_BACKLOG_SIZE_CONFIG))
+                        .withBuffers(
+                                bufferBytes(config, SocketServerConfigs.SOCKET_SEND_BUFFER_BYTES_CONFIG),
+                                bufferBytes(config, SocketServerConfigs.SOCKET_RECEIVE_BUFFER_BYTES_CONFIG)));
+    }
+
+    /** Kafka's default of 100 KiB is not applied, because a fixed size disables the operating system's automatic tuning. */
+    private static int bufferBytes(ServerConfig config, String key) {
+        return config.kafka().originals().containsKey(key) ? config.kafka().getInt(key) : -1;
+    }
+
+    /** The advertised listeners as a value for {@code bootstrap.servers}. */
+    String bootstrap(Map<String, Integer> portsByListener) {
+        return config.advertisedListeners(portsByListener).stream()
+                .map(endpoint -> endpoint.host() + ":" + endpoint.port())
+                .collect(Collectors.joining(","));
+    }
+}

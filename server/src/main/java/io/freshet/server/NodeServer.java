@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server;
+
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.common.FreshetException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.image.MetadataImage;
+
+/** A started node, whatever its roles. */
+public interface NodeServer extends AutoCloseable {
+    Duration CLOSE_TIMEOUT = Duration.ofSeconds(25);
+
+    /**
+     * Starts what {@code process.roles} says.
+     *
+     * @throws FreshetException as {@link BrokerServer#start(ServerConfig)} and {@link ControllerServer#start}
+     */
+    static NodeServer start(ServerConfig config) {
+        return config.quorum().isBroker() ? BrokerServer.start(config) : ControllerServer.start(config);
+    }
+
+    /** Topics, brokers, users and rights as this node knows them now. */
+    MetadataImage image();
+
+    /** One line for logs. */
+    String describe();
+
+    /**
+     * Completes with the reason when a part has failed that the node cannot do without: close it and end the process. May
+     * never complete.
+     */
+    CompletableFuture<FreshetException> failure();
+
+    /** After {@link #failure()}: whether the same node may be started anew in this process, since nobody has taken its place. */
+    default boolean mayRejoin() {
+        return false;
+    }
+
+    /** How long a process that is asked to stop waits for {@link #close}. Exiting earlier loses nothing, like a crash. */
+    default Duration closeTimeout() {
+        return CLOSE_TIMEOUT;
+    }
+
+    /** Stops everything; nothing is left running. */
+    @Override
+    void close();
+}

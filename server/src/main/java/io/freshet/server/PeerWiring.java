@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server;
+
+import io.freshet.broker.authentication.PeerClientSettings;
+import io.freshet.broker.authentication.PeerConnections;
+import io.freshet.broker.config.PeerListener;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.feature.FeatureContext;
+import io.freshet.broker.peers.PeerHealth;
+import io.freshet.broker.peers.Peers;
+import io.freshet.broker.peers.QuestionRouter;
+import io.freshet.common.runtime.OpenedParts;
+import io.freshet.metadata.MetadataNode;
+import io.freshet.metadata.log.PeerRequests;
+import io.freshet.server.lifecycle.Runtime;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.metadata.BrokerRegistration;
+
+/** Connects the console and the features to the other brokers, and watches those connections. */
+record PeerWiring(ServerConfig config, Runtime runtime, MetadataNode metadata) {
+    private static final int MAX_QUESTIONS_IN_FLIGHT = 16;
+
+    /** @param questions serves the questions that this broker asks itself */
+    FeatureContext.Cluster open(QuestionRouter questions, OpenedParts opened) {
+        PeerListener listener = config.brokerPeers();
+        Peers peers = opened.add(
+                "connections to other brokers",
+                new Peers(
+                        new Peers.Self(config.nodeId(), listener.name(), questions::answer),
+                        metadata,
+                        runtime.scheduler(),
+                        () -> connect("console")));
+        return new FeatureContext.Cluster(peers, this::clientSettings, this::connect);
+    }
+
+    private PeerRequests connect(String purpose) {
+        return PeerRequests.openUnlisted(
+                PeerConnections.to(config.brokerPeers(), runtime.security()),
+                purpose + "-" + config.nodeId(),
+                MAX_QUESTIONS_IN_FLIGHT,
+                runtime.clock());
+    }
+
+    /** Starts to probe the other brokers, and this one if a connection to it depends on TLS or SASL. */
+    PeerHealth watch(FeatureContext context, OpenedParts opened) {
+        PeerListener listener = config.brokerPeers();
+        boolean probesItself = listener.protocol() != SecurityProtocol.PLAINTEXT;
+        context.endpoints().questions().add(Peers.PROBE, question -> CompletableFuture.completedFuture(true));
+        PeerHealth health = new PeerHealth(
+                listener.name(),
+                () -> metadata.image().cluster().brokers().values().stream()
+                        .filter(broker -> !broker.fenced() && !broker.inControlledShutdown())
+                        .map(BrokerRegistration::id)
+                        .filter(id -> probesItself || id != config.nodeId())
+                        .collect(Collectors.toSet()),
+                context.cluster().peers()::probe,
+                runtime.meters());
+        var probing = runtime.scheduler().scheduleRepeatedly(PeerHealth.PERIOD_MS, health::check);
+        opened.add("probes of other brokers", probing::cancel);
+        return health;
+    }
+
+    private Map<String, Object> clientSettings() {
+        PeerListener listener = config.brokerPeers();
+        Map<String, Object> settings = PeerClientSettings.of(listener, runtime.security());
+        settings.put(
+                "bootstrap.servers",
+                metadata.image().cluster().brokers().values().stream()
+                        .filter(broker -> !broker.fenced())
+                        .flatMap(broker -> broker.listeners().values().stream())
+                        .filter(endpoint -> endpoint.listener().equals(listener.name()))
+                        .map(endpoint -> endpoint.host() + ":" + endpoint.port())
+                        .collect(Collectors.joining(",")));
+        config.kafka().rack().ifPresent(rack -> settings.put("client.rack", rack));
+        return settings;
+    }
+}

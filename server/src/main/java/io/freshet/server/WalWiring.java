@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server;
+
+import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.config.WalPacing;
+import io.freshet.broker.config.WalSettings;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.OpenedParts;
+import io.freshet.common.runtime.Threads;
+import io.freshet.common.runtime.Waiting;
+import io.freshet.common.stream.WalEpochs;
+import io.freshet.common.stream.WalState;
+import io.freshet.metadata.FreshetVersion;
+import io.freshet.server.lifecycle.Runtime;
+import io.freshet.server.wal.BlockWalStart;
+import io.freshet.server.wal.WalDevices;
+import io.freshet.storage.StorageParts;
+import io.freshet.storage.format.SlotObjects;
+import io.freshet.wal.WriteAheadLog;
+import io.freshet.wal.block.BlockDevice;
+import io.freshet.wal.block.BlockWal;
+import io.freshet.wal.block.BlockWalConfig;
+import io.freshet.wal.s3.S3Wal;
+import io.freshet.wal.s3.S3WalConfig;
+import io.freshet.wal.s3.S3WalServices;
+import io.freshet.wal.s3.StoreStatus;
+import io.freshet.wal.s3.WalRegistry;
+import io.freshet.wal.s3.WalStores;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens this broker's WAL lanes: those that the configuration names, and those that may hold records of an earlier start. Used
+ * by the starting thread; the methods that report their state may be called by any.
+ */
+public final class WalWiring {
+    private static final Logger LOG = LoggerFactory.getLogger(WalWiring.class);
+
+    private static final int S3_THREADS = 2;
+    private static final int S3_QUEUE = 100_000;
+
+    private final ServerConfig config;
+    private final WalSettings settings;
+    private final Runtime runtime;
+    private final WalDevices devices;
+    private final Map<String, S3Wal> slotWals = new ConcurrentHashMap<>();
+    private volatile @Nullable BlockWal blockWal;
+
+    WalWiring(ServerConfig config, Runtime runtime, WalDevices devices) {
+        this.config = config;
+        this.settings = config.wal();
+        this.runtime = runtime;
+        this.devices = devices;
+    }
+
+    /** The block lane; null before it is opened, and if there is none. */
+    @Nullable
+    BlockWal blockWal() {
+        return blockWal;
+    }
+
+    /** The S3 WAL; null before it is opened, and if there is none. */
+    @Nullable
+    public S3Wal s3Wal() {
+        return slotWals.get(WalKeys.S3);
+    }
+
+    /** The express WAL; null before it is opened, and if there is none. */
+    @Nullable
+    public S3Wal expressWal() {
+        return slotWals.get(WalKeys.EXPRESS);
+    }
+
+    /** The stores of the express WAL; empty if there is none. */
+    List<StoreStatus> expressStores() {
+        S3Wal express = expressWal();
+        return express == null ? List.of() : express.stores();
+    }
+
+    /** Fails before the registration if the configuration uses WAL stores, and the cluster does not support them yet. */
+    static void requireVersion(WalSettings settings, MetadataImage image) {
+        if (image.cluster().brokers().isEmpty()) {
+            return; // the level of a new cluster may not have been replayed yet
+        }
+        if (settings.runs(WalKeys.EXPRESS)) {
+            requireWalStores(image, "The lane express in " + WalKeys.WAL_LANES);
+        }
+        if (!settings.urisOf(WalKeys.S3).isEmpty()) {
+            requireWalStores(image, WalKeys.WAL_S3_URI);
+        }
+    }
+
+    /** The level can be raised only in a running cluster. */
+    private static void requireWalStores(MetadataImage image, String setting) {
+        try {
+            FreshetVersion.require(image, FreshetVersion.WAL_STORES, setting);
+        } catch (FreshetException e) {
+            throw new FreshetException(
+                    e.kind(), e.getMessage() + ". Until then, start this broker without that setting", e);
+        }
+    }
+
+    /** Why the S3 or express WAL stopped for good, if one was fenced. The block WAL is reopened when it fails. */
+    Optional<FreshetException> failure() {
+        return slotWals.values().stream().flatMap(wal -> wal.failure().stream()).findFirst();
+    }
+
+    /** End of the acknowledged slots of {@code wal}; −1 if this process does not write it. */
+    long acknowledgedEndSlot(WalState wal) {
+        S3Wal own = slotWals.get(WalEpochs.lane(wal.brokerEpoch()));
+        return own != null && wal.brokerId() == config.nodeId() && wal.brokerEpoch() == own.brokerEpoch()
+                ? own.endLsn()
+                : -1;
+    }
+
+    /** Why writes wait for a store, as far as that makes the broker unready. */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        stall(WalKeys.S3).ifPresent(problems::add);
+        if (settings.defaultLane().equals(WalKeys.EXPRESS)) {
+            stall(WalKeys.EXPRESS).ifPresent(problems::add);
+        }
+        return problems;
+    }
+
+    /**
+     * Problems of the express WAL that leave the broker ready. An outage of two stores affects all brokers, so it must not take them out
+     * of service if their topics use another WAL by default.
+     */
+    List<String> warnings() {
+        S3Wal express = expressWal();
+        if (express == null) {
+            return List.of();
+        }
+        Optional<String> stall = stall(WalKeys.EXPRESS);
+        if (stall.isPresent()) {
+            return settings.defaultLane().equals(WalKeys.EXPRESS) ? List.of() : List.of(stall.get());
+        }
+        return express.stores().stream()
+                .filter(store -> !store.isAvailable())
+                .map(store -> "the express WAL has no spare store, because " + store.uri() + " is unavailable: "
+                        + store.problem())
+                .toList();
+    }
+
+    private Optional<String> stall(String lane) {
+        String what = lane.equals(WalKeys.EXPRESS)
+                ? "the express WAL is waiting for its stores: "
+                : "the S3 WAL is waiting for the object store: ";
+        return Optional.ofNullable(slotWals.get(lane)).flatMap(S3Wal::stalledBy).map(why -> what + why.getMessage());
+    }
+
+    /**
+     * The lanes, the default first.
+     *
+     * @param blockWal claimed
+     */
+    List<StorageParts.Lane> lanes(
+            WalStores stores, BlockWalStart blockWal, WalRegistry registry, long brokerEpoch, OpenedParts opened) {
+        List<StorageParts.Lane> lanes = new ArrayList<>();
+        blockWal.take().ifPresent(device -> {
+            hintAtUnnamed(WalKeys.BLOCK, config.walPath() + " contains records");
+            lanes.add(new StorageParts.Lane(
+                    WalKeys.BLOCK,
+                    visitor -> openBlock(device, visitor, brokerEpoch),
+                    Optional.of(() -> reopenBlock(brokerEpoch))));
+        });
+        SlotWalParts parts = new SlotWalParts(blockWal.fitted(), stores, registry, brokerEpoch);
+        if (settings.opensS3(!registry.wals(config.nodeId()).isEmpty())) {
+            hintAtUnnamed(WalKeys.S3, "the metadata lists S3 or express WALs from earlier runs");
+            lanes.add(slotLane(WalKeys.S3, parts, opened));
+        }
+        if (settings.runs(WalKeys.EXPRESS)) {
+            lanes.add(slotLane(WalKeys.EXPRESS, parts, opened));
+        }
+        lanes.sort(Comparator.comparing(lane -> !lane.name().equals(settings.defaultLane())));
+        return lanes;
+    }
+
+    private void hintAtUnnamed(String lane, String why) {
+        if (!settings.runs(lane)) {
+            LOG.info(
+                    "WAL lane {} is not listed in {}, but {}. Opening it only to recover its "
+                            + "records; no topic writes to it",
+                    lane,
+                    WalKeys.WAL_LANES,
+                    why);
+        }
+    }
+
+    private WriteAheadLog openBlock(BlockDevice device, WriteAheadLog.RecoveryVisitor visitor, long brokerEpoch) {
+        BlockWal opened = BlockWal.open(blockConfig(brokerEpoch), device, visitor, blockServices());
+        blockWal = opened;
+        return opened;
+    }
+
+    /** Called by one thread at a time, when the block lane has failed and nothing that it held is needed any more. */
+    private WriteAheadLog reopenBlock(long brokerEpoch) {
+        BlockWal failed = blockWal;
+        if (failed == null) {
+            throw new IllegalStateException("Cannot reopen the block WAL before it has been opened");
+        }
+        BlockWal renewed =
+                BlockWal.openAnew(blockConfig(brokerEpoch), devices.reopen(config.walPath()), failed, blockServices());
+        blockWal = renewed;
+        return renewed;
+    }
+
+    private BlockWalConfig blockConfig(long brokerEpoch) {
+        return new BlockWalConfig(
+                config.nodeId(),
+                brokerEpoch,
+                BlockWalConfig.DEFAULT_MAX_GROUP_BYTES,
+                BlockWalConfig.DEFAULT_MAX_RECORD_BYTES);
+    }
+
+    private BlockWal.Services blockServices() {
+        return new BlockWal.Services(runtime.clock(), runtime.randomness(), runtime.meters());
+    }
+
+    private record SlotWalParts(WalSettings fitted, WalStores stores, WalRegistry registry, long brokerEpoch) {}
+
+    private StorageParts.Lane slotLane(String lane, SlotWalParts parts, OpenedParts opened) {
+        ExecutorService executor = Threads.pool("freshet-wal-" + lane, S3_THREADS, S3_QUEUE);
+        opened.add(describe(lane) + " threads", () -> Threads.stop(executor, Duration.ofSeconds(10)));
+        return new StorageParts.Lane(lane, visitor -> openSlotWal(lane, parts, untilStopped(executor)));
+    }
+
+    /** Requests to an unavailable store and their retries can end after the WAL has closed. Their tasks are dropped. */
+    static Executor untilStopped(ExecutorService threads) {
+        return task -> {
+            try {
+                threads.execute(task);
+            } catch (RejectedExecutionException e) {
+                if (!threads.isShutdown()) {
+                    throw e;
+                }
+            }
+        };
+    }
+
+    private static String describe(String lane) {
+        return lane.equals(WalKeys.EXPRESS) ? "express WAL" : "S3 WAL";
+    }
+
+    /** What earlier WALs of the lane hold is read when the streams are opened, like that of other brokers. */
+    private WriteAheadLog openSlotWal(String lane, SlotWalParts parts, Executor executor) {
+        WalPacing pacing = parts.fitted.pacing(config.kafka(), lane);
+        S3WalConfig walConfig = new S3WalConfig(
+                config.nodeId(),
+                lane.equals(WalKeys.EXPRESS) ? WalEpochs.express(parts.brokerEpoch) : parts.brokerEpoch,
+                pacing.batching(),
+                pacing.flight(),
+                parts.fitted.capacityBytes(lane),
+                config.kafka().getLong(WalKeys.WAL_S3_FENCE_RETENTION_MS));
+        S3Wal opened = Waiting.indefinitely(
+                "the opening of the " + describe(lane),
+                S3Wal.open(
+                        walConfig,
+                        parts.stores,
+                        settings.urisOf(lane),
+                        parts.registry,
+                        new SlotObjects(config.kafka().getInt(FreshetKeys.STORAGE_BLOCK_BYTES)),
+                        new S3WalServices(
+                                runtime.clock(),
+                                runtime.scheduler(),
+                                executor,
+                                runtime.randomness(),
+                                runtime.meters())));
+        slotWals.put(lane, opened);
+        return opened;
+    }
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server.admission;
+
+import io.freshet.broker.ownership.StoreOwner;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Waiting;
+import io.freshet.metadata.mirror.MirrorKeys;
+import io.freshet.metadata.mirror.MirrorReading;
+import io.freshet.objectstore.ObjectStore;
+import io.freshet.objectstore.ObjectStore.ObjectStat;
+import io.freshet.objectstore.ObjectStore.PutOutcome;
+import io.freshet.server.quorum.ObjectMirrorStore;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Whose a store says it is. Blocks on the store.
+ *
+ * @param said what {@code meta/owner} says; empty if there is none
+ * @param mirrored the cluster whose metadata mirror the store holds
+ */
+public record OwnerObject(Optional<StoreOwner> said, Optional<String> mirrored) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    public static OwnerObject read(ObjectStore store) {
+        return new OwnerObject(ownerOf(store), MirrorReading.clusterId(new ObjectMirrorStore(store)));
+    }
+
+    /** Whether {@code meta/owner} exists and names the cluster. Does not block. */
+    static CompletableFuture<Boolean> names(ObjectMirrorStore store, String clusterId) {
+        String where = "Object " + StoreOwner.KEY + " in " + store.describe();
+        return store.store()
+                .stat(StoreOwner.KEY)
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.completedFuture(false)
+                        : store.read(StoreOwner.KEY)
+                                .thenApply(bytes -> StoreOwner.decode(bytes, where)
+                                        .clusterId()
+                                        .equals(clusterId)));
+    }
+
+    /** The cluster that the store belongs to: a mirror counts where no owner is named. */
+    public Optional<String> clusterId() {
+        return said.map(StoreOwner::clusterId).or(() -> mirrored);
+    }
+
+    /** Up to which id an operator accepted that objects are missing. */
+    public long lossAcceptedTo() {
+        return said.map(StoreOwner::lossAcceptedTo).orElse(0L);
+    }
+
+    private static Optional<StoreOwner> ownerOf(ObjectStore store) {
+        List<ObjectStat> found = Waiting.on(
+                        "the listing of " + StoreOwner.KEY, TIMEOUT, store.list(StoreOwner.KEY, "", 1))
+                .objects();
+        if (found.isEmpty() || !found.get(0).key().equals(StoreOwner.KEY)) {
+            return Optional.empty();
+        }
+        String where = "Object " + StoreOwner.KEY + " in " + store.describe();
+        if (found.get(0).sizeBytes() > StoreOwner.MAX_BYTES) {
+            throw new FreshetException(
+                    ErrorKind.CORRUPT,
+                    where + " has " + found.get(0).sizeBytes()
+                            + " bytes, which is too large for an owner object; restore the object");
+        }
+        ByteBuffer content = ByteBuffer.allocate((int) found.get(0).sizeBytes());
+        if (content.hasRemaining()) {
+            Waiting.on("the read of " + StoreOwner.KEY, TIMEOUT, store.read(StoreOwner.KEY, 0, content));
+        }
+        return Optional.of(StoreOwner.decode(content.array(), where));
+    }
+
+    /** Names the owner of a store that has none; false if somebody else did. */
+    static boolean claim(ObjectStore store, StoreOwner owner) {
+        return Waiting.on(
+                        "the claim of " + store.describe(),
+                        TIMEOUT,
+                        store.putIfAbsent(StoreOwner.KEY, List.of(ByteBuffer.wrap(owner.encode()))))
+                == PutOutcome.CREATED;
+    }
+
+    /**
+     * Names the owner, whoever was it before.
+     *
+     * @param dropsMirror whether the mirror of another cluster's metadata is to be found no more, so that the new owner can have one;
+     *     its pieces stay
+     */
+    public static void handOver(ObjectStore store, StoreOwner owner, boolean dropsMirror) {
+        Waiting.on(
+                "the write of the owner object in " + store.describe(),
+                TIMEOUT,
+                store.put(StoreOwner.KEY, List.of(ByteBuffer.wrap(owner.encode()))));
+        if (dropsMirror) {
+            Waiting.on(
+                    "the deletion of " + MirrorKeys.CLUSTER,
+                    TIMEOUT,
+                    new ObjectMirrorStore(store).delete(List.of(MirrorKeys.CLUSTER)));
+        }
+    }
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server.health;
+
+import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.config.WalSettings;
+import io.freshet.common.stream.WalPlacement;
+import io.freshet.objectstore.FencingStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Reports the stores that fail the fencing check, even while no write waits for them. Thread-safe. */
+public record FencingHealth(WalSettings settings, FencingStore main, Function<String, FencingStore> walStores) {
+    /** The failures that make the broker unready: as in {@link WalWiring#problems}, those that stop its S3 WAL or its default WAL. */
+    public List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        if (settings.runs(WalKeys.S3)) {
+            List<String> uris = settings.urisOf(WalKeys.S3);
+            problems.addAll(uris.isEmpty() ? main.problem().stream().toList() : failures(uris));
+        }
+        if (settings.defaultLane().equals(WalKeys.EXPRESS)) {
+            List<String> failures = failures(settings.urisOf(WalKeys.EXPRESS));
+            if (WalPlacement.EXPRESS_STORES - failures.size() < WalPlacement.EXPRESS_QUORUM) {
+                problems.addAll(failures);
+            }
+        }
+        return problems;
+    }
+
+    /** The other failures. */
+    public List<String> warnings() {
+        List<String> problems = problems();
+        return Stream.concat(main.problem().stream(), failures(settings.uris().all()).stream())
+                .filter(failure -> !problems.contains(failure))
+                .toList();
+    }
+
+    private List<String> failures(List<String> uris) {
+        return uris.stream()
+                .flatMap(uri -> walStores.apply(uri).problem().stream())
+                .toList();
+    }
+}

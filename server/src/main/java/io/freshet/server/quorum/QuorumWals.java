@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server.quorum;
+
+import io.freshet.common.stream.WalSeal;
+import io.freshet.common.stream.WalState;
+import io.freshet.metadata.Manifests;
+import io.freshet.metadata.MemberState;
+import io.freshet.metadata.MetadataNode;
+import io.freshet.wal.s3.WalCatalog;
+import io.freshet.wal.s3.WalOwners;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.BrokerRegistration;
+
+/** All S3 WALs and their owners as one copy of the metadata knows them. */
+public record QuorumWals(Supplier<MetadataImage> image, Manifests manifests) implements WalCatalog, WalOwners {
+    public QuorumWals(MetadataNode node) {
+        this(node::image, node.manifests());
+    }
+
+    @Override
+    public List<WalState> wals() {
+        return manifests.wals();
+    }
+
+    @Override
+    public Optional<WalSeal> seal(int brokerId, long brokerEpoch) {
+        return manifests.walSeal(brokerId, brokerEpoch);
+    }
+
+    @Override
+    public Standing standing(int brokerId, long brokerEpoch) {
+        BrokerRegistration present = image.get().cluster().broker(brokerId);
+        if (present == null) {
+            return Standing.GONE;
+        }
+        Optional<MemberState> session =
+                manifests.member(brokerId).filter(member -> member.brokerEpoch() == present.epoch());
+        if (session.filter(MemberState::hasEnded).isPresent()) {
+            return Standing.LAPSED;
+        }
+        if (present.epoch() > brokerEpoch) {
+            return present.fenced() ? Standing.REPLACED_FENCED : Standing.REPLACED_ALIVE;
+        }
+        if (!present.fenced()) {
+            return Standing.ALIVE;
+        }
+        return session.isPresent() ? Standing.STARTING : Standing.FENCED;
+    }
+
+    @Override
+    public List<Integer> alive() {
+        return image.get().cluster().brokers().values().stream()
+                .filter(broker -> !broker.fenced())
+                .map(BrokerRegistration::id)
+                .sorted()
+                .toList();
+    }
+}

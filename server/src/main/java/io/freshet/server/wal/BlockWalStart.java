@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server.wal;
+
+import io.freshet.broker.config.FreshetKeys;
+import io.freshet.broker.config.ServerConfig;
+import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.config.WalSettings;
+import io.freshet.common.ErrorKind;
+import io.freshet.common.FreshetException;
+import io.freshet.common.runtime.Waiting;
+import io.freshet.common.stream.BlockWalMark;
+import io.freshet.metadata.MetadataFormat;
+import io.freshet.metadata.MetadataNode;
+import io.freshet.metadata.WalLanes;
+import io.freshet.server.lifecycle.Early;
+import io.freshet.server.lifecycle.Runtime;
+import io.freshet.wal.block.BlockDevice;
+import io.freshet.wal.block.BlockWalCheck;
+import io.freshet.wal.block.BlockWalCheck.Known;
+import io.freshet.wal.block.BlockWalCheck.Owner;
+import io.freshet.wal.block.BlockWalDevice;
+import io.freshet.wal.block.BlockWalVerdict;
+import io.freshet.wal.block.FoundBlockWal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The block WAL's way through a start. Its device is opened early, beside other parts, but nothing is written to it until the quorum has
+ * said which WAL this broker used last ({@link #claim}). Used by the starting thread.
+ */
+public final class BlockWalStart implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BlockWalStart.class);
+    private static final int TAKEN_TRIES = 60;
+    private static final Duration TAKEN_PAUSE = Duration.ofSeconds(1);
+
+    private final ServerConfig config;
+    private final Runtime runtime;
+    private final WalDevices devices;
+    private final Path path;
+    private final boolean runsBlock;
+
+    /** Whether the file was not there and this start makes it before it hears of the quorum, since the node is new. */
+    private final boolean isMadeEarly;
+
+    private final @Nullable Early<BlockDevice> early;
+    private @Nullable BlockDevice device;
+    private WalSettings fitted;
+
+    public BlockWalStart(ServerConfig config, Runtime runtime, WalDevices devices) {
+        this.config = config;
+        this.runtime = runtime;
+        this.devices = devices;
+        this.path = config.walPath();
+        this.runsBlock = config.wal().runs(WalKeys.BLOCK);
+        this.fitted = config.wal();
+        boolean isThere = Files.exists(path);
+        this.isMadeEarly = !isThere && runsBlock && !MetadataFormat.isFormatted(config.metadataDirectory());
+        this.early = isThere || isMadeEarly
+                ? Early.start("freshet-start-wal", () -> isMadeEarly ? make() : patiently(() -> devices.reopen(path)))
+                : null;
+    }
+
+    /**
+     * Compares the WAL that is there with the one that the quorum knows, and makes it this start's. Returns what the registration must
+     * tell of the lanes.
+     *
+     * @param metadata has caught up with all earlier registrations
+     * @throws FreshetException INVALID, with the way out, if records may be missing, or the WAL is not this broker's. Nothing was written then
+     */
+    public WalLanes claim(MetadataNode metadata) {
+        LastStart last = new LastStart(metadata, config.nodeId());
+        Known known = last.blockWal();
+        BlockDevice present = early == null ? null : early.take();
+        device = present;
+        FoundBlockWal found = present == null ? FoundBlockWal.NOTHING : BlockWalDevice.inspect(present, known.mark());
+        Set<String> givenUp = config.wal().givenUp();
+        Owner owner = new Owner(config.nodeId(), metadata.clusterId());
+        BlockWalVerdict verdict = BlockWalCheck.judge(owner, known, found, givenUp);
+        if (verdict.isRefusal()) {
+            discard();
+            throw new BlockWalRefusal(path, last, known, found).of(verdict);
+        }
+        boolean mayHoldRecords = verdict == BlockWalVerdict.CONTINUE
+                && found.mark() != null
+                && !found.mark().isEmpty();
+        if (runsBlock || mayHoldRecords) {
+            boolean opensS3 = config.wal()
+                    .opensS3(!metadata.manifests().wals(config.nodeId()).isEmpty());
+            long blockWalBytes = verdict == BlockWalVerdict.CONTINUE || present == null
+                    ? found.ringSizeBytes()
+                    : present.sizeBytes();
+            fitted = config.wal().beside(blockWalBytes, config.tailCacheBytes(), opensS3);
+        }
+        if (known.mayHoldRecords() && givenUp.contains(known.word())) {
+            LOG.warn(
+                    "Discarding the records of block WAL {} as requested by {}, except those that {} "
+                            + "still contains. Affected partitions: {}",
+                    known.word(),
+                    WalKeys.WAL_BLOCK_ABANDON,
+                    path,
+                    last.atStake());
+        }
+        BlockWalMark mark = mark(owner, known, verdict, found.mark() != null);
+        if (!runsBlock && !mayHoldRecords) {
+            close();
+            mark = mark == null ? null : mark.emptied();
+        }
+        return WalLanes.of(LaneNames.of(LaneNames.of(config.wal()), last.lanes(), mayHoldRecords))
+                .with(mark);
+    }
+
+    /** What the quorum is to remember: the WAL that is used, or, if none is, the last one, lest it be taken when it turns up again. */
+    private @Nullable BlockWalMark mark(Owner owner, Known known, BlockWalVerdict verdict, boolean isThere) {
+        if (!runsBlock && !isThere) {
+            return known.mark() == null
+                    ? null
+                    : known.mark()
+                            .withGeneration(BlockWalMark.nextBranch(known.mark().generation()));
+        }
+        BlockDevice ready = grown();
+        return verdict == BlockWalVerdict.CONTINUE
+                ? BlockWalDevice.claim(
+                        ready, owner, known.mark() == null ? 0 : known.mark().generation())
+                : BlockWalDevice.format(ready, owner, runtime.randomness());
+    }
+
+    /** Leaves things as they were found. */
+    private void discard() {
+        close();
+        if (isMadeEarly) {
+            try {
+                Files.deleteIfExists(path);
+            } catch (IOException e) {
+                LOG.warn("Failed to delete the newly created empty file {}; the file is harmless", path, e);
+            }
+        }
+    }
+
+    /** The device, made if there is none, and as large as configured. */
+    private BlockDevice grown() {
+        BlockDevice present = device;
+        if (present != null
+                && (!runsBlock || present.sizeBytes() >= config.wal().blockCapacityBytes())) {
+            return present;
+        }
+        close();
+        BlockDevice made = make();
+        device = made;
+        return made;
+    }
+
+    private BlockDevice make() {
+        makeDirectory(path.toAbsolutePath().getParent());
+        return patiently(() -> devices.open(path, config.wal().blockCapacityBytes()));
+    }
+
+    /** Another broker may be about to take it over. */
+    private BlockDevice patiently(Supplier<BlockDevice> opening) {
+        int tries = config.walPathOf(config.nodeId()).isPresent() ? TAKEN_TRIES : 1;
+        for (int i = 1; ; i++) {
+            try {
+                return opening.get();
+            } catch (FreshetException e) {
+                if (e.kind() != ErrorKind.UNAVAILABLE || i >= tries) {
+                    throw e;
+                }
+                LOG.info("Failed to reopen the block WAL; retrying in 1 second: {}", e.getMessage());
+                Waiting.forAMoment(TAKEN_PAUSE, new CompletableFuture<>());
+            }
+        }
+    }
+
+    /** The settings, with the capacities that fit beside what {@link #claim} has found. */
+    public WalSettings fitted() {
+        return fitted;
+    }
+
+    /** The claimed device, which the caller closes from here on; empty if this start needs none. */
+    public Optional<BlockDevice> take() {
+        Optional<BlockDevice> taken = Optional.ofNullable(device);
+        device = null;
+        return taken;
+    }
+
+    @Override
+    public void close() {
+        if (early != null) {
+            early.close();
+        }
+        BlockDevice open = device;
+        device = null;
+        if (open != null) {
+            try {
+                open.close();
+            } catch (IOException e) {
+                LOG.warn("Could not close the WAL {}", path, e);
+            }
+        }
+    }
+
+    private static void makeDirectory(@Nullable Path directory) {
+        try {
+            if (directory != null) {
+                Files.createDirectories(directory);
+            }
+        } catch (IOException e) {
+            throw new FreshetException(
+                    ErrorKind.UNAVAILABLE,
+                    "Cannot create the WAL directory " + directory + " (" + e.getMessage()
+                            + "); check its permissions or set " + FreshetKeys.WAL_PATH,
+                    e);
+        }
+    }
+}

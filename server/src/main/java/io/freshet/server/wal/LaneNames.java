@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.freshet.server.wal;
+
+import io.freshet.broker.config.WalKeys;
+import io.freshet.broker.config.WalSettings;
+import io.freshet.metadata.WalLanes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Which lanes a registration names. By them the quorum tells whether records of a topic may lie where only this broker can read them: in
+ * the lane that the topic names, or in the first if it names none of these.
+ */
+public final class LaneNames {
+    private LaneNames() {}
+
+    /** The lanes that are run, the default first: when no other holds anything. */
+    public static List<String> of(WalSettings settings) {
+        List<String> names = new ArrayList<>(List.of(settings.defaultLane()));
+        settings.lanes().stream().filter(lane -> !names.contains(lane)).forEach(names::add);
+        return names;
+    }
+
+    /**
+     * @param run the lanes that are run, the default first
+     * @param last what the last registration named
+     * @param mayHoldRecords whether the block WAL that was found may hold records
+     */
+    public static List<String> of(List<String> run, Optional<WalLanes> last, boolean mayHoldRecords) {
+        List<String> names = new ArrayList<>(run);
+        if (!mayHoldRecords) {
+            return names;
+        }
+        if (!names.contains(WalKeys.BLOCK)) {
+            names.add(WalKeys.BLOCK);
+        }
+        // Records were written by the settings of that time: by today's, those of any topic may lie in the block lane.
+        boolean isAsBefore = last.isPresent() && last.get().names().equals(names);
+        return isAsBefore ? names : List.of(WalKeys.BLOCK);
+    }
+}

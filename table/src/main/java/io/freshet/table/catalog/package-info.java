@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** A warehouse in a local folder: the catalog of its tables, and their files. */
-@NullMarked
-package io.freshet.table.catalog;
-
-import org.jspecify.annotations.NullMarked;

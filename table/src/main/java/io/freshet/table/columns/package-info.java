@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Values as columns: which types they need, how a table gets them, and how a value goes in. */
-@NullMarked
-package io.freshet.table.columns;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package io.freshet.table.lineage;
-
-/** An OpenLineage run event, and the name of its table. */
-@SuppressWarnings("ArrayRecordComponent") // never compared or modified
-record Event(String table, byte[] json) {}

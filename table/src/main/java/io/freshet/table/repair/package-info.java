@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** What operators do with offsets that are published already: read them again, give up some, make rows of dead letters. */
-@NullMarked
-package io.freshet.table.repair;
-
-import org.jspecify.annotations.NullMarked;

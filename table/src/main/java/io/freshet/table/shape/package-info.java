@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Partitions and sort order, as the settings want them. */
-@NullMarked
-package io.freshet.table.shape;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-
-/** Splits the work of one commit among several writers, by Kafka partition. */
-@NullMarked
-package io.freshet.table.split;
-
-import org.jspecify.annotations.NullMarked;
